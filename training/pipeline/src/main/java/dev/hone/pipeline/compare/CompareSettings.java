@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.hub.Hub;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.reward.registry.RewardRules;
@@ -18,7 +19,7 @@ record CompareSettings(
         List<String> candidates,
         @Setting(doc = "Rater of the answers: people, a judge, or any reward. Default: reward_model and reward.")
         String rater,
-        @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges if there is no rater.")
+        @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges without a rater, or picks for best_of.")
         Optional<Path> rewardModel,
         @Setting(doc = "Further rewards that judge if there is no rater.")
         List<String> reward,
@@ -39,6 +40,14 @@ record CompareSettings(
         String groupBy,
         @Setting(min = 1, doc = "Maximum number of rated answers of each model. Default: 192, or 60 for people.")
         Optional<Integer> comparisons,
+        @Setting(names = Setting.Names.DATASET, doc = "Files with new prompts, which continue an undecided comparison.")
+        List<String> morePrompts,
+        @Setting(min = 0, doc = "Temperature of the compared answers, which the result stores as its default; 0 ="
+                + " greedy. Default: each model's own decoding.")
+        Optional<Double> answerTemperature,
+        @Setting(value = "1", min = 1, doc = "Above 1, an automatic rater also compares the reward model's picks from"
+                + " this many answers with the result's usual answers.")
+        int bestOf,
         @Setting(doc = "Time limit, such as 90s or 30m. The models then answer fewer prompts.")
         Optional<String> maxTime,
         @Setting(required = true, doc = "Folder of the comparison.")
@@ -54,6 +63,19 @@ record CompareSettings(
     }
 
     Path ratings() { return RatingFolder.ofStage(out); }
+
+    /** The folder of the stage that has trained a candidate. */
+    Optional<Path> stage(Path model) {
+        return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
+                && Objects.equals(folder.getParent(), out.getParent()));
+    }
+
+    List<String> names() {
+        return Stream.concat(Stream.of(Contestant.INPUT), candidates.stream()
+                .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString())
+                        .orElse(Hub.named(model))))
+                .toList();
+    }
 
     List<RewardRules.Chosen> rewards() {
         Map<String, Object> values = new HashMap<>(Map.of("reward", reward, "reward_weights", rewardWeights));

@@ -3,13 +3,16 @@ package dev.hone.pipeline.compare;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.hub.MergedQlora;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
@@ -17,6 +20,7 @@ import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Chooses the result of a pipeline. The input model and the candidates answer the same held-out prompts, and a rater or
@@ -55,7 +59,22 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         return settings.rater().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()))));
+                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
+                                "best_of", 1)));
+    }
+
+    /** Makes the compared decoding the default of the delivered copy of the winner. */
+    public static void storeDecoding(Config config, Path winner, Path delivered) {
+        String name = "generation_config.json";
+        ObjectNode own = Results.read(AdapterFolder.text(winner).resolve(name), ObjectNode.class)
+                .orElseGet(JsonText.MAPPER::createObjectNode);
+        ObjectNode stored = Results.read(delivered.resolve(name), ObjectNode.class).orElse(own);
+        List<String> keys = List.of("do_sample", "temperature");
+        // A merged model stays in its folder, so it can have the values of an earlier comparison.
+        ObjectNode wanted = stored.deepCopy().remove(keys).setAll(own.deepCopy().retain(keys));
+        config.get(CompareSettings.class).answerTemperature().ifPresent(temperature -> wanted
+                .put("do_sample", temperature > 0).put("temperature", temperature > 0 ? temperature : 1));
+        if (!wanted.equals(stored)) { Results.replace(delivered.resolve(name), wanted); }
     }
 
     @Override public String name() { return NAME; }
@@ -72,11 +91,14 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                         "nothing", "a rater, reward_model or reward", "One of them must judge the answers.")
                 .require(Set.copyOf(models(config)).size() == models(config).size(), CANDIDATES, settings.candidates(),
                         "different models", "Name the input model only as model, and each trained model once.")
+                .require(settings.bestOf() == 1 || settings.rewardModel().isPresent() && !settings.rater().isEmpty()
+                        && !settings.byPeople(), "best_of", settings.bestOf(), "1",
+                        "Measuring picks needs a reward_model and an automatic rater.")
                 .done();
     }
 
     @Override public void requireData(Config config) {
-        AnswerSampler.prompts(config);
+        ContestPrompts.of(config, models(config).getFirst());
         groups(config);
     }
 
@@ -93,7 +115,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                 Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers(), expected);
         int tokens = answers.getFirst().tokens() + answers.getFirst().newTokens();
         Stream<Path> scorers = Stream.concat(settings.costModel().stream(),
-                settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()));
+                settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty() || settings.bestOf() > 1));
         return Stream.concat(answers.stream(), scorers.map(MergedQlora::unmerged)
                 .map(config.get(ModelSettings.class)::withModel)
                 .map(model -> Inference.scoring(model, settings.ratedAnswers() * models.size(), tokens))).toList();
@@ -108,9 +130,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         RewardJudge judge = new RewardJudge(settings, config.get(ModelSettings.class), rewards, context);
         Choice.remove(settings.out());
         RunFiles.remove(new RunFolder(settings.out()).verdict());
-        return new ContestRun(config, rater, judge, context).run().map(contest -> {
-            ContestVerdict result = new ContestVerdict(contest, contest.matches(),
-                    rater.map(Rater::name).orElseGet(judge::name), groups(config));
+        return new ContestRun(config, rater, judge, context).run().map(result -> {
             result.verdict().write(settings.out());
             result.choice().write(settings.out());
             return new Outcome(true, Map.of("win_rate", result.count().rate()));

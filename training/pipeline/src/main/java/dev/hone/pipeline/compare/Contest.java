@@ -18,11 +18,12 @@ import dev.hone.train.verdict.Damage;
  * @param models the input model, and then the candidates
  * @param rankings one for each answer of the models, in their order
  * @param hasRater false if the reward model has judged
+ * @param repeated see {@link Looks}
  */
 record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rated, Set<RewardInput> harmful,
-        boolean hasRater) {
+        boolean hasRater, boolean repeated) {
     /** A model against the leader before it. */
-    record Match(Contestant model, Contestant rival, WinCount count, Optional<Damage> veto, boolean leads) {
+    record Match(Contestant model, Contestant rival, Tally count, Optional<Damage> veto, boolean leads) {
         String title() { return model.name() + " against " + rival.name(); }
 
         boolean isLost() { return veto.isPresent() || count.verdict() == Comparison.Verdict.WORSE; }
@@ -34,7 +35,7 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
         List<Match> matches = new ArrayList<>();
         Contestant leader = input();
         for (Contestant model : models.subList(1, models.size())) {
-            WinCount count = count(model, leader);
+            Tally count = count(model, leader);
             Optional<Damage> veto = veto(model, leader);
             boolean leads = veto.isEmpty() && count.prompts() >= CheckBudget.LEAST_ROWS && count.rate() > 0.5
                     && count(model, input()).rate() > 0.5;
@@ -73,15 +74,15 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
 
     List<Integer> places() { return IntStream.range(0, rankings.size()).boxed().toList(); }
 
-    WinCount count(Contestant model, Contestant rival) { return count(model, rival, places()); }
+    Tally count(Contestant model, Contestant rival) { return count(model, rival, places()); }
 
     /** Counts prompts, because the answers to one prompt are not independent. The majority of its answers decides. */
-    WinCount count(Contestant model, Contestant rival, List<Integer> places) {
+    Tally count(Contestant model, Contestant rival, List<Integer> places) {
         Map<Integer, Double> leads = new HashMap<>();
         for (int place : places) {
             double lead = rankings.get(place).lead(models.indexOf(model), models.indexOf(rival));
             if (!Double.isNaN(lead)) { leads.merge(model.answers().get(place).row(), lead, Double::sum); }
         }
-        return WinCount.of(leads.values().stream().mapToDouble(Double::doubleValue).toArray());
+        return new Tally(WinCount.of(leads.values().stream().mapToDouble(Double::doubleValue).toArray()), repeated);
     }
 }

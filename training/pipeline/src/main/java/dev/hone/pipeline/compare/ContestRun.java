@@ -2,53 +2,97 @@ package dev.hone.pipeline.compare;
 
 import module java.base;
 import dev.hone.config.Config;
-import dev.hone.hub.Hub;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
-import dev.hone.model.hub.WeightFormat;
-import dev.hone.model.layer.Quantisation;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
-import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
-import dev.hone.train.data.PromptText;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.Verdict;
+import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.verdict.Measurement.Reply;
 
-/** Lets the models of a comparison answer one after another, and has the answers ranked. */
+/** Has the answers of a comparison written and ranked. */
 record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, TrainingJob.RunContext context) {
-    private static final int MOST_SAMPLES = 4;
     /** The share of a time limit for generating. Loading and rating need the rest. */
     private static final double GENERATING = 0.7;
 
     private CompareSettings settings() { return config.get(CompareSettings.class); }
 
     /** Empty if the stage was stopped, or if people have not finished. */
-    Optional<Contest> run() {
-        PromptText text = AnswerSampler.prompts(config);
-        RatedAnswers earlier = RatedAnswers.read(settings(), config.get(DataSettings.class), text.modelText());
-        List<Draw> planned = draws(text.training());
-        Optional<List<Rater.Group>> written = answers(text, planned);
+    Optional<ContestVerdict> run() {
+        ContestPrompts input = ContestPrompts.of(config, CompareStage.models(config).getFirst());
+        String models = InputDigests.sha256(CompareStage.models(config).stream()
+                .map(model -> InputDigests.of(List.of(AnswerSampler.files(config, model))).toString()));
+        return run(input, Looks.read(settings(), models, settings().ratedAnswers() + input.more().size()));
+    }
+
+    private Optional<ContestVerdict> run(ContestPrompts input, Looks looks) {
+        long begun = System.nanoTime();
+        ContestAnswers writer = ContestAnswers.of(config, input, looks.ofSamples(), context);
+        List<Draw> draws = writer.draws();
+        List<Draw> rated = draws.stream().filter(writer::isRated).toList();
+        List<AnswerSet> asked = settings().byPeople() ? new RatingFolder(settings().ratings()).asked() : List.of();
+        double seconds = looks.extended() ? Double.POSITIVE_INFINITY : settings().seconds();
+        if (!asked.isEmpty() && Double.isFinite(seconds)) { // another limit must not change the prompts that people rate
+            draws = draws.subList(0, asked.size() < rated.size() ? draws.indexOf(rated.get(asked.size())) : draws.size());
+            seconds = Double.POSITIVE_INFINITY;
+        }
+        Optional<List<Rater.Group>> written = writer.groups(draws, GENERATING * seconds);
         if (written.isEmpty()) { return Optional.empty(); }
-        List<Rater.Group> groups = select(written.get(), planned, draw -> !settings().byPeople() || !draw.isGreedy());
-        List<Rater.Group> samples = select(written.get(), planned, draw -> !draw.isGreedy());
+        List<Rater.Group> groups = select(written.get(), draws, writer::isRated);
+        if (looks.ofSamples() && !IntStream.range(0, Math.min(asked.size(), groups.size()))
+                .allMatch(i -> asked.get(i).item().id().equals(groups.get(i).set().item().id()))) {
+            return run(input, Looks.first(looks.models(), false, looks.limit())); // those ratings are of other models
+        }
+        looks.write(settings().out());
+        Optional<ContestVerdict> result = rank(groups, select(written.get(), draws, draw -> !draw.isDelivered()), input, looks)
+                .map(contest -> new ContestVerdict(contest, contest.matches(), rater.map(Rater::name).orElseGet(judge::name),
+                        CompareStage.groups(config), continuing(contest, writer),
+                        List.of(Verdict.Check.of("decoding", Verdict.Status.REMARK, writer.describe()))));
+        if (result.isEmpty() || settings().bestOf() == 1) { return result; }
+        return new PickCheck(writer, rater.orElseThrow()).measure(result.get().winner(), rated.subList(0, groups.size()),
+                GENERATING * (seconds - (System.nanoTime() - begun) / 1e9)).map(result.get()::with);
+    }
+
+    private Optional<Contest> rank(List<Rater.Group> groups, List<Rater.Group> samples, ContestPrompts input, Looks looks) {
+        RatedAnswers earlier = RatedAnswers.read(settings(), config.get(DataSettings.class), input.text().modelText());
         Optional<Set<RewardInput>> harmful = judge.harmful(groups);
         if (harmful.isEmpty()) { return Optional.empty(); }
         List<Contestant> models = new ArrayList<>();
-        for (int i = 0; i < names().size(); i++) {
-            models.add(new Contestant(names().get(i), replies(groups, i), replies(samples, i), checks(i), knowsJudge(i)));
+        for (String name : settings().names()) {
+            int i = models.size();
+            models.add(new Contestant(name, replies(groups, i), replies(samples, i), checks(i), knowsJudge(i)));
         }
         Optional<List<Ranking>> rankings = rater.isPresent()
                 ? rater.get().rate(groups, settings().ratings(), context)
                 : judge.rank(groups, harmful.get());
-        return rankings.map(all -> new Contest(models, all, earlier, harmful.get(), rater.isPresent()));
+        if (rankings.isEmpty()) { return Optional.empty(); }
+        Looks now = looks.after(rankings.get());
+        now.write(settings().out());
+        return Optional.of(new Contest(models, rankings.get(), earlier, harmful.get(), rater.isPresent(), now.repeated()));
+    }
+
+    /** The flags that continue an undecided comparison. */
+    private Advice continuing(Contest contest, ContestAnswers writer) {
+        String stage = settings().out().getFileName() + ".";
+        if (Math.min(contest.rankings().size(), settings().ratedAnswers()) < writer.heldOut().size()
+                || contest.rankings().stream().anyMatch(each -> each.state() == Ranking.State.OPEN)) {
+            return Advice.of("To compare more answers, repeat the command with").with("resume", true)
+                    .with(stage + "comparisons", 2 * settings().ratedAnswers());
+        }
+        return settings().morePrompts().isEmpty()
+                ? Advice.of("To compare on a file of new prompts too, repeat the command with").with("resume", true)
+                        .with(stage + "more_prompts", "FILE")
+                : Advice.of("To compare further, add prompts to " + settings().morePrompts().getLast()
+                        + ", and repeat the command with").with("resume", true);
     }
 
     private static List<Rater.Group> select(List<Rater.Group> groups, List<Draw> draws, Predicate<Draw> wanted) {
@@ -56,80 +100,14 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
     }
 
     private static List<Reply> replies(List<Rater.Group> groups, int model) {
-        List<Sample> rows = groups.stream().map(Rater.Group::row).toList();
-        return groups.stream().map(group -> Reply.of(rows.indexOf(group.row()), group.row(),
+        Map<Sample, Integer> rows = new IdentityHashMap<>();
+        return groups.stream().map(group -> Reply.of(rows.computeIfAbsent(group.row(), _ -> rows.size()), group.row(),
                 PromptRow.dialogue(group.row().messages()), group.answers().get(model))).toList();
-    }
-
-    /** Each prompt gets a sample and a greedy answer. If the prompts are few, further samples follow. */
-    private List<Draw> draws(List<PromptRow> rows) {
-        Set<String> seen = new HashSet<>();
-        List<PromptRow> prompts = rows.stream().filter(row -> seen.add(Arrays.toString(row.ids())))
-                .collect(Collectors.toCollection(ArrayList::new));
-        Collections.shuffle(prompts, new Random(config.get(AnswerSampler.Settings.class).seed()));
-        Stream<Draw> first = prompts.stream().flatMap(row -> Stream.of(new Draw(row, 0), Draw.greedy(row)));
-        if (settings().byPeople()) { return first.limit(2L * settings().ratedAnswers()).toList(); }
-        return Stream.concat(first, IntStream.range(1, MOST_SAMPLES).boxed()
-                .flatMap(sample -> prompts.stream().map(row -> new Draw(row, sample)))).limit(settings().ratedAnswers())
-                .toList();
-    }
-
-    /** The answers to the first draws, as far as all models have come in their time. */
-    private Optional<List<Rater.Group>> answers(PromptText text, List<Draw> planned) {
-        List<Path> models = CompareStage.models(config);
-        double seconds = GENERATING * settings().seconds() / models.size();
-        int count = planned.size();
-        int asked = settings().byPeople() ? new RatingFolder(settings().ratings()).asked().size() : 0;
-        if (asked > 0 && Double.isFinite(seconds)) { // another limit must not change the prompts that people have rated
-            count = Math.min(count, 2 * asked);
-            seconds = Double.POSITIVE_INFINITY;
-        }
-        List<List<RewardInput>> answers = new ArrayList<>();
-        for (Path model : models) {
-            Stage.notices(context).accept(names().get(answers.size()) + " writes " + count + " answers");
-            try (AnswerSampler.Source source = new AnswerSampler(asTrained(model, models.getLast()), text,
-                    settings().out(), context).open(model)) {
-                Optional<List<RewardInput>> written = source.answers(planned.subList(0, count), seconds);
-                if (written.isEmpty()) { return Optional.empty(); }
-                answers.add(written.get());
-                count = written.get().size();
-            }
-        }
-        if (count < planned.size()) {
-            Stage.notices(context).accept("the time limit allows " + count + " of " + planned.size() + " answers");
-        }
-        List<String> names = names();
-        return Optional.of(IntStream.range(0, count).mapToObj(i -> new Rater.Group(planned.get(i).prompt().prompt(),
-                names, answers.stream().map(each -> each.get(i)).toList())).toList());
-    }
-
-    /** A whole model is quantised like the base of a QLoRA candidate, because it may not fit otherwise. */
-    private Config asTrained(Path model, Path last) {
-        Quantisation.Kind kind = WeightFormat.trained(AnswerSampler.files(config, last).model()).kind();
-        boolean open = !AdapterFolder.isAdapter(AnswerSampler.files(config, model).model())
-                && config.get(AnswerSampler.Settings.class).quantisation() == WeightFormat.AUTO;
-        if (!open || kind != Quantisation.Kind.NF4 && kind != Quantisation.Kind.INT8) { return config; }
-        Stage.notices(context).accept("it is quantised as in the training, so the comparison ignores the cost of that."
-                + " If the dense model fits, set --" + settings().out().getFileName() + ".quantisation none");
-        return config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())));
-    }
-
-    /** The folder of the stage that has trained a candidate. */
-    private Optional<Path> stage(Path model) {
-        return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
-                && Objects.equals(folder.getParent(), settings().out().getParent()));
-    }
-
-    private List<String> names() {
-        return Stream.concat(Stream.of(Contestant.INPUT), settings().candidates().stream()
-                .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString())
-                        .orElse(Hub.named(model))))
-                .toList();
     }
 
     /** Whether a model's training had the judge as a reward, or ratings from a stage of this pipeline. */
     private boolean knowsJudge(int model) {
-        StoredManifest run = stage(CompareStage.models(config).get(model)).map(StoredManifest::read).orElse(StoredManifest.NONE);
+        StoredManifest run = settings().stage(CompareStage.models(config).get(model)).map(StoredManifest::read).orElse(StoredManifest.NONE);
         Optional<Path> scorer = sibling(run.text("reward_model"));
         Stream<String> rules = rater.isPresent() ? Stream.of(settings().rater()) : settings().reward().stream();
         if (run.settings().get("reward") instanceof List<?> own && rules.anyMatch(own::contains)) { return true; }
@@ -144,7 +122,7 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
     }
 
     private List<Verdict.Check> checks(int model) {
-        return stage(CompareStage.models(config).get(model)).filter(_ -> model > 0)
+        return settings().stage(CompareStage.models(config).get(model)).filter(_ -> model > 0)
                 .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder))).map(Verdict::checks)
                 .orElse(List.of());
     }

@@ -2,7 +2,6 @@ package dev.hone.pipeline.compare;
 
 import module java.base;
 import dev.hone.eval.statistics.Comparison;
-import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.compare.Contest.Match;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
@@ -22,20 +21,29 @@ import dev.hone.train.verdict.VerdictRules;
  * Writes the verdict of a contest: the winner against the input model.
  *
  * @param judge names the rater or the reward model
+ * @param continuing the advice if the contest is undecided
  */
-record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGroups groups) {
+record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGroups groups, Advice continuing,
+        List<Check> remarks) {
     /** The models are equal if the interval of the win rate is this near to a half. */
     private static final double MARGIN = 0.05;
     private static final int SHOWN = 5;
 
     private Optional<Match> won() { return matches.reversed().stream().filter(Match::leads).findFirst(); }
 
+    ContestVerdict with(Check remark) {
+        return new ContestVerdict(contest, matches, judge, groups, continuing,
+                Stream.concat(remarks.stream(), Stream.of(remark)).toList());
+    }
+
+    int winner() { return contest.models().indexOf(won().map(Match::model).orElse(contest.input())); }
+
     Choice choice() {
         List<Map<String, String>> table = matches.stream().map(match -> ReportPage.row("model", match.model().name(),
                 "against", match.rival().name(), "judged by " + judge, match.count().toString(), "damage",
                 match.veto().map(Damage::claim).orElse("none"))).toList();
-        Contestant winner = won().map(Match::model).orElse(contest.input());
-        return new Choice(contest.models().indexOf(winner), table,
+        Contestant winner = contest.models().get(winner());
+        return new Choice(winner(), table,
                 shown().map(i -> {
                     SequencedMap<String, String> given = new LinkedHashMap<>();
                     contest.models().stream().filter(model -> !model.equals(winner))
@@ -62,7 +70,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 .orElse(matches.getLast()).model();
     }
 
-    WinCount count() { return contest.count(subject(), contest.input()); }
+    Tally count() { return contest.count(subject(), contest.input()); }
 
     Verdict verdict() {
         Contestant model = subject();
@@ -78,6 +86,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             if (match.model().equals(model) || match.equals(matches.getLast())) { reason.append("; ").append(gain(match)); }
         }
         won().ifPresent(match -> addChecks(match, checks));
+        checks.addAll(remarks);
         if (won().isPresent() && model.knowsJudge()) { reason.append("; the same judge has trained ").append(model.name()); }
         return conclude(reason.toString(), checks).with(
                 shown().map(i -> new RunVerdict.Answer(prompt(i), "", text(contest.input(), i), text(model, i))).toList(),
@@ -92,7 +101,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             case NO_DIFFERENCE -> " adds no clear gain to ";
         };
         return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim()).orElse(relation
-                + match.rival().name() + " (won " + match.count().wins() + ", lost " + match.count().losses() + ")");
+                + match.rival().name() + " (won " + match.count().plain().wins() + ", lost " + match.count().plain().losses() + ")");
     }
 
     private void addChecks(Match won, List<Check> checks) {
@@ -105,7 +114,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         }
         Map<String, List<Integer>> divided = groups.divide(contest.places(), i -> model.answers().get(i).origin());
         divided.forEach((name, places) -> {
-            WinCount count = contest.count(model, contest.input(), places);
+            Tally count = contest.count(model, contest.input(), places);
             checks.add(wins(CheckName.GROUP, "in the group " + name + ": " + count, count, divided.size()));
         });
         for (Check check : model.checks()) {
@@ -137,17 +146,18 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             return Verdict.of(Outcome.SAME, "no difference that matters; " + reason, checks, retrain);
         }
         String few = count().prompts() < CheckBudget.LEAST_ROWS ? ", because a decision needs " + CheckBudget.LEAST_ROWS + " prompts" : "";
-        return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks, retrain);
+        return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks,
+                count().plain().ties() == count().prompts() && few.isEmpty() ? retrain : continuing);
     }
 
     /** @param tests the number of such checks that share one error rate */
-    private static Check wins(CheckName name, String claim, WinCount count, int tests) {
-        Optional<Comparison> paired = count.paired().filter(_ -> count.prompts() >= CheckBudget.LEAST_ROWS);
-        Status status = paired.filter(each -> each.verdict() != Comparison.Verdict.NO_DIFFERENCE)
+    private static Check wins(CheckName name, String claim, Tally count, int tests) {
+        Optional<Comparison> paired = count.plain().paired().filter(_ -> count.prompts() >= CheckBudget.LEAST_ROWS);
+        Status status = paired.filter(_ -> count.verdict() != Comparison.Verdict.NO_DIFFERENCE)
                 .filter(each -> tests == 1 || Comparison.holdsAmong(each.interval(), tests))
                 .map(each -> Status.failedIf(each.difference() < 0)).orElse(Status.DOUBTFUL);
         return new Check(name.key(), Optional.empty(), status, true, claim,
                 paired.map(each -> new RunVerdict.Change(Metric.PROMPTS_WON.key(), count.prompts(), 1 - count.rate(),
-                        count.rate(), each.interval().low(), each.interval().high(), each.p())));
+                        count.rate(), 2 * count.interval().low() - 1, 2 * count.interval().high() - 1, each.p())));
     }
 }

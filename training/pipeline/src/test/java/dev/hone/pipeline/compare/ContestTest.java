@@ -10,6 +10,7 @@ import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.data.RowGroups;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
@@ -29,6 +30,7 @@ class ContestTest {
     private List<Double> scores = List.of(0.0, 1.0, 2.0);
     private List<Verdict.Check> policyChecks = List.of();
     private boolean hasRater;
+    private boolean repeated;
     private int prompts = PROMPTS;
 
     private static String words(int seed, int count) {
@@ -66,8 +68,8 @@ class ContestTest {
                 Sample.dialogue(Message.user(prompt(i))), models.stream().map(Contestant::name).toList(),
                 models.stream().map(model -> model.answers().get(i).input()).toList()).set(), scores)).toList();
         Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
-                hasRater);
-        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE);
+                hasRater, repeated);
+        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, Advice.of("Go on"), List.of());
     }
 
     private Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
@@ -95,6 +97,18 @@ class ContestTest {
     void theHeadlineSaysThatOnlySftHasGained() {
         assertThat(withPolicy(ContestTest::good).verdict().headline()).startsWith("Better: sft against the input model")
                 .endsWith("grpo adds no clear gain to sft (won 0, lost 0)");
+    }
+
+    @Test
+    void aContinuedComparisonNeedsALargerLead() {
+        IntFunction<Verdict> leading = wins -> contest(ContestTest::other, ContestTest::other,
+                i -> i < wins ? good(i) : other(i)).verdict();
+        assertThat(leading.apply(7).verdict()).isEqualTo(Outcome.BETTER);
+
+        repeated = true;
+        assertThat(leading.apply(7).headline()).startsWith("Undecided").contains("for repeated looks");
+        assertThat(leading.apply(7).next().text()).isEqualTo("Go on");
+        assertThat(leading.apply(8).verdict()).isEqualTo(Outcome.BETTER);
     }
 
     @Test

@@ -46,12 +46,16 @@ public record WinCount(int wins, int ties, int losses) {
     }
 
     /** For example {@code 30 wins, 1 tie, 9 losses; win rate 76 % (62 to 88 %)}. */
-    @Override public String toString() {
+    @Override public String toString() { return describe(interval(), ""); }
+
+    /** The same text with another interval, and a remark after it. */
+    @Internal
+    public String describe(Interval interval, String remark) {
         String counts = wins + (wins == 1 ? " win, " : " wins, ") + ties + (ties == 1 ? " tie, " : " ties, ") + losses
                 + (losses == 1 ? " loss" : " losses");
         return prompts() == 0
                 ? counts
-                : String.format(Locale.ROOT, "%s; win rate %.0f %% (%.0f to %.0f %%)", counts, 100 * rate(),
-                        100 * interval().low(), 100 * interval().high());
+                : String.format(Locale.ROOT, "%s; win rate %.0f %% (%.0f to %.0f %%%s)", counts, 100 * rate(),
+                        100 * interval.low(), 100 * interval.high(), remark);
     }
 }

@@ -19,7 +19,7 @@ import dev.hone.train.data.PromptGroups;
  *
  * @param guessed whether the model has no such file, so that only the file of a row decides
  */
-record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
+public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     private static final int MOST_ROWS = 1_000_000;
 
     /** Stores the prompts of a run, and the prompts that its initial model has learned. */
@@ -35,7 +35,7 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     }
 
     /** @param training the rows of the new run */
-    static TrainedPrompts of(Path model, List<Sample> training) {
+    public static TrainedPrompts of(Path model, List<Sample> training) {
         long[] stored = stored(model);
         if (stored.length > 0) {
             return new TrainedPrompts(row -> Arrays.binarySearch(stored, digest(row)) >= 0, false);
