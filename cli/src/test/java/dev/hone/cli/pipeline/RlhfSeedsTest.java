@@ -9,15 +9,14 @@ import dev.hone.pipeline.io.Results;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code hone rlhf} on a toy task with {@code -Dhone.seeds=10} seeds. Half of the prompts need a colour, the others an
- * animal. A rule rates the model's own answers, with a tenth of the pairs flipped. The reward model chooses the result.
+ * Runs {@code hone rlhf} on a toy task with three seeds, or {@code -Dhone.seeds=10}. Half of the prompts need a colour,
+ * the others an animal. A rule rates the model's own answers, with a tenth of the pairs flipped. The reward model
+ * chooses the result.
  */
 @Tag("slow")
-@EnabledIfSystemProperty(named = "hone.seeds", matches = "\\d+")
 class RlhfSeedsTest {
     private static final List<String> WORDS = List.of("red.", "blue.", "pink.", "cat.", "bird.", "fish.");
     /** The last rate can ruin the policy, so the last stage is not always the best one. */
@@ -82,19 +81,20 @@ class RlhfSeedsTest {
                 careless,
                 folder.resolve("input"));
         Path input = folder.resolve("input/model");
-        int seeds = Integer.getInteger("hone.seeds");
+        int seeds = Integer.getInteger("hone.seeds", 3);
         int behind = 0;
         for (int seed = 0; seed < seeds; seed++) {
             Path out = folder.resolve("seed-" + seed);
             Cli cli = hone(
                     "rlhf --model %s --preferences %s --out %s --seed %s --grpo.learning_rate %s --sft.max_steps 10"
-                            + " --reward.learning_rate 3e-3 --reward.max_steps 60 --gate_accuracy 1e-9 --stop_on_collapse false"
-                            + " --fail_if_length_suffices false --tensorboard false",
+                            + " --reward.learning_rate 3e-3 --reward.max_steps 60 --stop_on_collapse false"
+                            + " --answer_temperature 1 --comparisons 80 --grpo.max_steps 12 --tensorboard false",
                     input, pairs(input, seed), out, seed,
                     RATES.get(seed % RATES.size()));
             double[] delivered = scores(out.resolve("model"), seed);
             List<double[]> all = List.of(scores(input, seed), scores(out.resolve("sft/model"), seed),
                     scores(out.resolve("grpo/model"), seed));
+            assertThat(Comparison.of(delivered, all.getFirst()).verdict()).isEqualTo(Comparison.Verdict.BETTER);
             if (all.stream().anyMatch(each -> Comparison.of(delivered, each).verdict() == Comparison.Verdict.WORSE)) {
                 behind++;
             }
@@ -103,6 +103,6 @@ class RlhfSeedsTest {
                     + cli.out().lines().filter(line -> line.matches("(verdict|model|  comparison):.*"))
                             .collect(Collectors.joining("\n")));
         }
-        assertThat(behind).isLessThanOrEqualTo(Math.ceilDiv(seeds, 10));
+        assertThat(behind).isLessThanOrEqualTo(seeds / 10);
     }
 }
