@@ -3,7 +3,7 @@ package dev.hone;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
-import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfFunctions;

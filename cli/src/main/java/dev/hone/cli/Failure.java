@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubException;
 import dev.hone.tensor.OutOfMemory;
+import dev.hone.tensor.collective.LostPeerException;
 
 /**
  * Reports why a command failed: the message for a mistake of the user; a short stack trace and a request for a bug
@@ -50,8 +51,10 @@ public final class Failure {
                     + " doctor.");
         }
         if (traces) { cause.printStackTrace(err); }
-        return isMistake() ? 2 : 1;
+        return exitCode();
     }
+
+    public int exitCode() { return cause instanceof LostPeerException ? RankProcess.LOST_PEER : isMistake() ? 2 : 1; }
 
     private boolean isOutOfMemory() { return cause instanceof OutOfMemoryError || OutOfMemory.caused(cause); }
 

@@ -3,8 +3,8 @@ package dev.hone.cli.pipeline;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineSettings;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSettings;
 
 /** {@code hone pipeline}: runs several commands from one file. */
 public final class PipelineCommand extends Command {

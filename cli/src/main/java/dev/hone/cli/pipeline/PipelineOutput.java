@@ -1,16 +1,17 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+import dev.hone.cli.Failure;
 import dev.hone.cli.Heartbeat;
 import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
 import dev.hone.pipeline.Pipeline;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineRun;
-import dev.hone.pipeline.PipelineSettings;
-import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSettings;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.rank.Cluster;
+import dev.hone.pipeline.result.PipelineRun;
+import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.report.Interrupts;
@@ -48,9 +49,14 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
 
     private static int lead(Cluster cluster, Path out, ToIntFunction<Optional<Cluster>> command) {
         cluster.requireShared(out);
-        int code = command.applyAsInt(Optional.of(cluster));
-        cluster.exit(code);
-        return code;
+        try {
+            int code = command.applyAsInt(Optional.of(cluster));
+            cluster.exit(code);
+            return code;
+        } catch (RuntimeException | Error failure) {
+            cluster.exit(new Failure(failure).exitCode());
+            throw failure;
+        }
     }
 
     private int follow(Cluster cluster) {

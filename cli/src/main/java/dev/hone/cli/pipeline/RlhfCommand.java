@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigReader;
-import dev.hone.pipeline.PipelineRun;
+import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfSettings;
 

@@ -2,7 +2,7 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
-import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.plan.Overrides;
 
 /** Separates the arguments of a command from the flags for its stages. */
 public final class StageFlags {

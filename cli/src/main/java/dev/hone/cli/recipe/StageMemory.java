@@ -3,10 +3,10 @@ package dev.hone.cli.recipe;
 import module java.base;
 import dev.hone.cli.ModelNames;
 import dev.hone.model.hub.Models;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineSite;
-import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.StageEstimator;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSite;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageEstimator;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
 /**

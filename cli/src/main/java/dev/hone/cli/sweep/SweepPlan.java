@@ -12,7 +12,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.Objective;
-import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.checkpoint.ReadFiles;

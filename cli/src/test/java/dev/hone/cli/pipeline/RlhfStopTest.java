@@ -6,7 +6,7 @@ import module java.base;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.cli.main.Main;
 import dev.hone.config.io.Activity;
-import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;

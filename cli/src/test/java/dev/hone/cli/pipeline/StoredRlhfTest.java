@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.HubFolder;
-import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.testkit.Clone;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;

@@ -6,7 +6,7 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.cli.recipe.RecipeFile.Size;
-import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.io.Results;
 import dev.hone.testkit.HubServer;
 import dev.hone.testkit.RecipeStandIns;

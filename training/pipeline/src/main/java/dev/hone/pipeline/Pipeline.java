@@ -9,13 +9,28 @@ import dev.hone.eval.GateException;
 import dev.hone.eval.judge.JudgeTrials;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
-import dev.hone.pipeline.PipelineSettings.Part;
-import dev.hone.pipeline.PipelineState.Entry;
-import dev.hone.pipeline.StageDecision.Action;
-import dev.hone.pipeline.StageResult.State;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.plan.ChosenSettings;
+import dev.hone.pipeline.plan.PipelineBudget;
+import dev.hone.pipeline.plan.PipelineEstimate;
+import dev.hone.pipeline.plan.PipelineFit;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSettings.Part;
+import dev.hone.pipeline.plan.PipelineSettings;
+import dev.hone.pipeline.plan.PipelineSite;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageEstimator;
 import dev.hone.pipeline.rank.Cluster;
+import dev.hone.pipeline.result.PipelineRun;
+import dev.hone.pipeline.result.PipelineVerdict;
+import dev.hone.pipeline.result.StageResult.State;
+import dev.hone.pipeline.result.StageResult;
+import dev.hone.pipeline.resume.Discarded;
+import dev.hone.pipeline.resume.PipelineState.Entry;
+import dev.hone.pipeline.resume.PipelineState;
+import dev.hone.pipeline.resume.StageDecision.Action;
+import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -25,6 +40,7 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
@@ -80,7 +96,7 @@ public final class Pipeline {
         this.budget = new PipelineBudget(plan,
                 decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).toList());
         requireStages();
-        requireData();
+        plan.requireData(laterStages(), stage -> stage.kind().requireData(plan.provisional(stage)));
         this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
     }
 
@@ -92,17 +108,6 @@ public final class Pipeline {
 
     private Part part(PipelineStage stage) { return settings.part(stage.name(), plan.names()); }
 
-    /** The trainings that a plan would discard in its folder, each with its causes; empty if there are none. */
-    public static Optional<String> losses(PipelineSettings settings, PipelinePlan plan) {
-        return losses(StageDecision.all(settings, plan.fetch(settings, _ -> {}), PipelineState.of(plan)));
-    }
-
-    private static Optional<String> losses(List<StageDecision> decisions) {
-        return decisions.stream().filter(each -> each.action() == Action.REPLACE)
-                .map(each -> each.stage().name() + " (" + String.join(", ", each.changes()) + " changed)")
-                .reduce((first, next) -> first + ", " + next);
-    }
-
     /** Refuses to continue an interrupted stage, or to discard a training, without the user's consent. */
     private Optional<Problem> missingConsent() {
         if (settings.overwrite()) { return Optional.empty(); }
@@ -110,19 +115,16 @@ public final class Pipeline {
                 .filter(each -> each.action() == Action.CONTINUE || each.action() == Action.REPLACE)
                 .map(StageDecision::stage)
                 .filter(stage -> state.find(stage).filter(Entry::done).isEmpty()).findFirst();
-        return losses(decisions).filter(_ -> settings.resume() || interrupted.isPresent())
-                .map(losses -> new Problem("out", "changes that need new training",
-                        "the settings and inputs of the earlier run",
-                        plan.out().toString(),
-                        "Restore them, or add --overwrite true. It discards the training of " + losses + "."
-                                + (losses.contains("an input")
-                                        ? " If only the dates of files are new, add --resume_anyway true."
-                                        : "")))
-                .or(() -> interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
-                        "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(),
-                        stage.folder().toString(),
-                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + stage.name()
-                                + ".")));
+        Discarded lost = Discarded.by(decisions);
+        if (!lost.isEmpty() && (settings.resume() || interrupted.isPresent())) {
+            String dates = lost.dependsOnDates() ? " If only the dates of files are new, add --resume_anyway true." : "";
+            return Optional.of(new Problem("out", "changes that need new training",
+                    "the settings and inputs of the earlier run", plan.out().toString(),
+                    "Restore them, or add --overwrite true. It discards " + lost.text() + "." + dates));
+        }
+        return interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
+                "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(), stage.folder().toString(),
+                "Continue from the checkpoint with --resume, or repeat the stage with --from " + stage.name() + "."));
     }
 
     /** Checks that named stages exist, that the models of skipped stages are available, and that no work is lost. */
@@ -160,11 +162,6 @@ public final class Pipeline {
         return decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).skip(1).toList();
     }
 
-    private void requireData() {
-        plan.requireData(laterStages(),
-                stage -> stage.kind().requireData(plan.provisional(stage)));
-    }
-
     /** @param finish runs while the pipeline's folder is still locked; usually {@link PipelineRun#save} */
     public <T> T run(Listener listener, BooleanSupplier stop, Function<PipelineRun, T> finish) {
         try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), notes)) {
@@ -172,13 +169,28 @@ public final class Pipeline {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
                         + " starting. No stage has run: start the command again.");
             }
-            PipelineFit.ofRun(plan, settings, decisions,
-                    PipelineSite.local(UnaryOperator.identity(), plan.out(), cluster)).require();
+            fit().require();
             JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
             PipelineRun run = passAll(listener, stop);
             budget.overrun().ifPresent(warning -> warning.sendTo(notes));
             return finish.apply(run);
         }
+    }
+
+    /** The plan of the stages that this run has still to do. */
+    private PipelineFit fit() {
+        return new PipelineFit(estimate(plan, PipelineSite.local(UnaryOperator.identity(), plan.out(), cluster)),
+                "hone pipeline " + plan.file() + (settings.resume() ? " --resume" : ""),
+                (flags, site) -> Optional.of(plan.with(flags))
+                        .filter(changed -> Discarded.by(settings, changed).equals(Discarded.by(decisions)))
+                        .map(changed -> estimate(changed, site)));
+    }
+
+    private PipelineEstimate estimate(PipelinePlan stages, PipelineSite site) {
+        List<String> open = decisions.stream().filter(each -> each.runs() && each.action() != Action.CHECK)
+                .map(each -> each.stage().name()).toList();
+        return new StageEstimator(stages, site, StageEstimator.Rows.READ_IF_TIGHT)
+                .estimate(stage -> open.contains(stage.name()));
     }
 
     private PipelineRun passAll(Listener listener, BooleanSupplier stop) {
@@ -191,7 +203,7 @@ public final class Pipeline {
             try {
                 StageResult result = pass(isOutdated(decision, run) ? anew(stage) : decision, listener, stop);
                 run.add(result);
-                budget.spend(result);
+                budget.spend(result.spent());
                 listener.ended(result);
                 if (result.state() == State.STOPPED) { return run.stopIn(stage); }
             } catch (ModelException | GateException failure) {
@@ -252,14 +264,16 @@ public final class Pipeline {
             PipelineVerdict.firstModel(stage, plan).ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
         firstAnswers(stage).ifPresent(file -> added.put("rehearsal_answers", file.toString()));
-        added.putAll(budget.share(decision));
+        added.putAll(decision.resumes() && !decision.changes().contains(TimeBudget.KEY)
+                ? budget.earlierShare(stage)
+                : budget.share(stage));
         if (savesByTime(stage)) { added.put("save_time", SAVE_TIME); }
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
         TrainingJob.RunContext context = new TrainingJob.RunContext(words, progress, stop, Collective.ALONE,
                 config.origins(), listener.ofStages(), List.of());
-        Stage.Outcome outcome = plan.devices(stage) > 1 || cluster.isPresent() && stage.kind() instanceof TrainingStage
+        Stage.Outcome outcome = StageLaunch.isNeeded(plan, stage, cluster)
                 ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))
                 : perform(stage, config, context);
         seconds += (System.nanoTime() - begun) / 1e9;

@@ -3,10 +3,14 @@ package dev.hone.pipeline;
 import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageRanks;
 import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.pipeline.stage.Stage.Outcome;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunHistory;
@@ -23,6 +27,10 @@ final class StageLaunch {
     /** The ranks of a stage have failed. They have printed the cause themselves. */
     private static final class FailedException extends RuntimeException {
         FailedException(String message) { super(message); }
+    }
+
+    static boolean isNeeded(PipelinePlan plan, PipelineStage stage, Optional<Cluster> cluster) {
+        return plan.devices(stage) > 1 || cluster.isPresent() && stage.kind() instanceof TrainingStage;
     }
 
     /** @param added the settings that the pipeline gives to the stage */

@@ -3,7 +3,7 @@ package dev.hone.pipeline.rlhf;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.YamlFile.Section;
-import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.plan.Overrides;
 
 /** Interprets the user's flags for stages that hand on one adapter. */
 final class AdapterFlags {

@@ -2,16 +2,12 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.config.Config;
-import dev.hone.config.ConfigWriter;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile.Staged;
-import dev.hone.pipeline.FormerStage;
-import dev.hone.pipeline.Overrides;
-import dev.hone.pipeline.PipelineFile;
-import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.StageRanks;
-import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.stage.Gate;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineFile;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageRanks;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.TimeBudget;
@@ -29,17 +25,15 @@ import dev.hone.train.settings.TrainingSettings;
  */
 record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> flags, Map<String, String> moved) {
     private static final Section NONE = Section.of(Map.of(), "");
+    /** This value shows which keys of a stage the changed flags reach. */
+    private static final String MARK = "<changed>";
 
-    /** The file after its first line; empty if Hone must choose the settings again. */
-    Optional<String> text(Path file) {
+    /** Empty if Hone must choose the settings again. */
+    Optional<PipelineFile.Content> content(Path file) {
         if (flags.contains(TimeBudget.KEY)) { return Optional.empty(); }
         Staged staged = new PipelineFile(file).relative();
         List<String> names = staged.sections().stream()
                 .map(section -> section.text("name").or(() -> section.text("command")).orElse("")).toList();
-        if (!names.contains(RlhfStages.DEMONSTRATIONS) // then the stage sft has its flags
-                && flags.stream().anyMatch(flag -> flag.startsWith(RlhfStages.DEMONSTRATIONS + "."))) {
-            return Optional.empty();
-        }
         List<Map<String, Object>> sections = new ArrayList<>();
         for (Section section : staged.sections()) {
             String name = names.get(sections.size());
@@ -49,18 +43,19 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
                     : value);
             sections.add(values);
             Stage kind = kinds.get(name);
-            if (kind != null && !update(name, kind, values)) { return Optional.empty(); }
+            if (kind != null && !update(kind, values, of -> RlhfStages.flags(of, name, kind, names::contains, false))) {
+                return Optional.empty();
+            }
         }
-        Map<String, Object> all = staged.shared().toMap();
-        all.put(PipelineFile.STAGES, sections);
-        return Optional.of(Results.text(file).lines().skip(1).filter(line -> line.startsWith("#"))
-                .map(comment -> comment + "\n").collect(Collectors.joining()) + ConfigWriter.yaml(all));
+        return Optional.of(new PipelineFile.Content(staged.shared().toMap(), sections, file.toString()));
     }
 
     /** @return whether the stage's chosen settings also hold for the new values */
-    private boolean update(String name, Stage kind, Map<String, Object> section) {
-        Set<String> keys = changedKeys(name, kind, section);
-        Section given = overrides.values(name, kind.reader(), List.of());
+    private boolean update(Stage kind, Map<String, Object> section, Function<Overrides, Section> routing) {
+        Section given = routing.apply(overrides);
+        Section marked = routing.apply(overrides.with(flags.stream().collect(Collectors.toMap(flag -> flag, _ -> MARK))));
+        Set<String> keys = new TreeSet<>(marked.keys());
+        keys.removeIf(key -> !marked.texts(key).contains(MARK));
         for (String key : StageRanks.KEYS) {
             if (keys.remove(key) && kind instanceof TrainingStage) {
                 section.remove(key);
@@ -70,7 +65,7 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
         Map<String, Object> others = new LinkedHashMap<>(section);
         others.keySet().removeIf(
                 key -> keys.contains(key) || !kind.reader().knows(key) || key.equals(PipelineStage.THRESHOLD));
-        others.put("out", name);
+        others.put("out", kind.name());
         Config config = kind.reader().preset(others, StageDraft.ORIGIN)
                 .bind(given.without(given.keys().stream().filter(key -> !keys.contains(key)).toArray(String[]::new)),
                         NONE);
@@ -85,21 +80,10 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
                 continue;
             }
             Object value = values.getOrDefault(key, String.join(",", given.texts(key)));
-            boolean same = FormerStage.same(value.toString(), String.valueOf(section.put(key, value)));
+            boolean same = PipelineStage.same(value.toString(), String.valueOf(section.put(key, value)));
             if (!same && !harmless && !acceptsAll && !mayResume(key, config)) { return false; }
         }
         return true;
-    }
-
-    /** Leaves out the flags that {@link RlhfStages} keeps from a stage. */
-    private Set<String> changedKeys(String name, Stage kind, Map<String, Object> section) {
-        Overrides changed = Overrides.of(flags.stream().collect(Collectors.toMap(flag -> flag, _ -> "changed")));
-        boolean gates = kind instanceof Gate || section.containsKey("gate_data");
-        Set<String> keys = new TreeSet<>(
-                changed.values(name, kind.reader(), gates ? List.of() : List.of("gate_accuracy")).keys());
-        keys.removeIf(key -> List.of(RlhfStages.DEMONSTRATIONS, RlhfStages.IMITATE).contains(name)
-                && key.contains("verdict"));
-        return keys;
     }
 
     /** For these keys, the pipeline compares the new value with the stage's checkpoint. */

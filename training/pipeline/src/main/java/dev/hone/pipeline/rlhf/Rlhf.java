@@ -16,19 +16,21 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
-import dev.hone.pipeline.CommandHeading;
-import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.Pipeline;
-import dev.hone.pipeline.PipelineFile;
-import dev.hone.pipeline.PipelineFit;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineRun;
-import dev.hone.pipeline.PipelineSettings;
-import dev.hone.pipeline.PipelineSite;
-import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.PipelineState;
-import dev.hone.pipeline.StandIns;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.CommandHeading;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineFile;
+import dev.hone.pipeline.plan.PipelineFit;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSettings;
+import dev.hone.pipeline.plan.PipelineSite;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StandIns;
 import dev.hone.pipeline.rank.Cluster;
+import dev.hone.pipeline.result.PipelineRun;
+import dev.hone.pipeline.resume.Discarded;
+import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
@@ -46,8 +48,6 @@ import dev.hone.train.task.DataCheck;
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
 public final class Rlhf {
     private static final String FILE = "pipeline.yaml";
-    /** A text is in this file while it is planned. */
-    static final String TRIAL = FILE + ".new";
     private static final String DATA = "data";
     /** The rows are here until they replace those in {@link #DATA}. */
     private static final String NEW_DATA = "data.tmp";
@@ -239,7 +239,8 @@ public final class Rlhf {
             AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
         }
         draft.chosen().write(settings.out());
-        writeFile(file(), draft.text().replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
+        writeFile(draft.content().yaml()
+                .replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
         new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());
     }
 
@@ -252,8 +253,8 @@ public final class Rlhf {
         obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
     }
 
-    private void writeFile(Path file, String text) {
-        AtomicFiles.replace(file, (CommandHeading.of(words(method)).line() + "\n" + UrlKeys.masked(text))
+    private void writeFile(String text) {
+        AtomicFiles.replace(file(), (CommandHeading.of(words(method)).line() + "\n" + UrlKeys.masked(text))
                 .getBytes(StandardCharsets.UTF_8));
     }
 
@@ -289,10 +290,11 @@ public final class Rlhf {
                 .or(() -> versions(stored).flatMap(rules -> derive(rules, local, digests).stream()).findFirst());
         if (inputs.isEmpty()) { return false; }
         if (!flags.isEmpty() || !moved.isEmpty()) {
-            Optional<String> text = new FileUpdate(RlhfStages.kinds(settings, method), overrides, flags, moved)
-                    .text(file());
-            if (text.isEmpty() || losses(text.get()).isPresent()) { return false; }
-            writeFile(file(), text.get());
+            Optional<PipelineFile.Content> content = new FileUpdate(RlhfStages.kinds(settings, method), overrides,
+                    flags, moved).content(file());
+            if (content.isEmpty() || !discarded(content.get()).isEmpty()) { return false; }
+            writeFile(Results.text(file()).lines().skip(1).filter(line -> line.startsWith("#"))
+                    .map(comment -> comment + "\n").collect(Collectors.joining()) + content.get().yaml());
         }
         if (!inputs.equals(stored)) { inputs.get().write(settings.out()); }
         notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
@@ -326,24 +328,20 @@ public final class Rlhf {
     /** Plans the pipeline that {@code overwrite} would write, to name the stages that it would cost. */
     private ConfigException otherTask(RlhfSettings local) {
         Set<String> flags = changedFlags(CommandHeading.read(file()), method);
-        String cost = losses(writer(local, writeRows(local, methods, _ -> {})).on(site()).text())
-                .map(losses -> "the training of " + losses).orElse("no training");
+        Discarded cost = discarded(writer(local, writeRows(local, methods, _ -> {})).on(site()).content());
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
                 settings.out().toString(),
                 "Continue it with hone pipeline " + file() + " --resume, or choose another --out."
-                        + " --overwrite true replaces it, and discards " + cost + "."));
+                        + " --overwrite true replaces it, and discards " + cost.text() + "."));
     }
 
-    /** The trainings that a file with this text would discard. */
-    private Optional<String> losses(String text) {
-        Path trial = settings.out().resolve(TRIAL);
-        try {
-            writeFile(trial, text);
-            return Pipeline.losses(PipelineSettings.of(trial, true, false), new PipelinePlan(trial, kinds));
-        } finally {
-            RunFiles.remove(trial);
-        }
+    static PipelinePlan plan(Path out, PipelineFile.Content content, List<Stage> kinds) {
+        return new PipelinePlan(new PipelineFile(out.resolve(FILE), content), kinds, Overrides.of(Map.of()));
+    }
+
+    private Discarded discarded(PipelineFile.Content content) {
+        return Discarded.by(PipelineSettings.of(file(), true, false), plan(settings.out(), content, kinds));
     }
 
     private static boolean isSame(Path file, Path other) {

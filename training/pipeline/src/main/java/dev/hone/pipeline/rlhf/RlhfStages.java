@@ -1,11 +1,13 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.pipeline.PipelineFile;
-import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineFile;
+import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.rlhf.StageDraft.Model;
@@ -38,6 +40,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     /** The keys with which all stages sample like the policy. */
     private static final List<String> SAMPLING = List.of("max_completion_length", "max_length", "chat_template",
             "chat_template_kwargs", "system_prompt");
+    private static final List<String> TEMPLATE = List.of("chat_template", "chat_template_kwargs", "system_prompt");
+    /** These stages have no verdict, because only the comparison can judge their models. */
+    private static final List<String> UNCHECKED = List.of(DEMONSTRATIONS, IMITATE);
 
     /** The possible stages by name. */
     static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
@@ -54,6 +59,27 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         }
         kinds.put(COMPARE, new CompareStage());
         return kinds;
+    }
+
+    /**
+     * The user's values for a stage, in a new pipeline and in one that continues.
+     *
+     * @param exists whether the pipeline has the stages {@code demonstrations} and {@code gate}
+     * @param ownTemplate whether the stage's model does not use the policy's chat template
+     */
+    static Section flags(Overrides overrides, String name, Stage kind, Predicate<String> exists, boolean ownTemplate) {
+        List<String> unshared = new ArrayList<>(ownTemplate || kind instanceof Gate ? TEMPLATE : List.of());
+        boolean tests = overrides.values(name, kind.reader(), List.of()).keys().contains("gate_data");
+        if (kind instanceof TrainingStage && exists.test(GATE) && !tests) { unshared.add("gate_accuracy"); }
+        Section given = overrides.values(name, kind.reader(), unshared);
+        if (name.equals(SFT) && !exists.test(DEMONSTRATIONS)) {
+            Section replaced = overrides.values(DEMONSTRATIONS, kind.reader(), unshared);
+            for (String key : replaced.keys()) {
+                if (!given.keys().contains(key)) { given = given.with(key, replaced, key); }
+            }
+        }
+        return given.without(given.keys().stream().filter(key -> UNCHECKED.contains(name) && key.contains("verdict"))
+                .toArray(String[]::new));
     }
 
     /** The first round has no number, so its stages stay finished if the user adds a round. */
@@ -132,11 +158,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         RlhfStage role = new RlhfStage.Sft(demonstrations + preferred);
         if (demonstrations == 0) { return List.of(stage(SFT).model(base).data(StageRows.PREFERRED).choose(role)); }
         if (preferred == 0) {
-            return List
-                    .of(stage(SFT).inPlaceOf(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role));
+            return List.of(stage(SFT).model(base).data(StageRows.DEMONSTRATIONS).choose(role));
         }
-        // The first stage needs no verdict, because the pipeline compares its result with the base.
-        return List.of(stage(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).withoutVerdict().choose(role),
+        return List.of(stage(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role),
                 stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED).choose(role));
     }
 
@@ -166,9 +190,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         return stage;
     }
 
-    /** The better of two samples is no reference for a verdict, so only the comparison judges this model. */
     private StageDraft imitate() {
-        StageDraft stage = stage(IMITATE).model(afterSft()).withoutVerdict().set("eval_split", 0);
+        StageDraft stage = stage(IMITATE).model(afterSft()).set("eval_split", 0);
         if (data.plain()) { stage.plainText(); }
         return rated(stage, "data", RatingStage.PREFERRED, 1, 1).choose(new RlhfStage.Sft(named.answersPerRound() / 2));
     }
@@ -176,19 +199,17 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     /** Each reward model starts from its base, and learns all pairs so far. */
     private StageDraft reward(int round) {
         StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS);
-        if (data.plain() && named.ratingRounds() > 0) { stage.plainText(); }
+        if (data.plain() && named.ratingRounds() > 0 && !hasEncoder()) { stage.plainText(); }
         rated(stage, "data", Stage.ROWS, 1, round);
         return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round), named.ratingRounds() > 0);
     }
 
-    /** An encoder reads the texts without a chat template. */
+    private boolean hasEncoder() { return TaskReader.isEncoder(rewardBase().standIn()); }
+
     private StageDraft scorer(StageDraft stage, boolean rated) {
-        Model base = rewardBase();
-        if (TaskReader.isEncoder(base.standIn())) { stage.withoutTemplate(); }
-        return stage.model(base).choose(new RlhfStage.RewardModel(rated));
+        return stage.model(rewardBase()).choose(new RlhfStage.RewardModel(rated));
     }
 
-    /** The gate uses the template that the reward model has saved. */
     private StageDraft gate(int round) {
         String heldOut = StageRows.heldOut(StageRows.PAIRS);
         // A few pairs are not divided. They can all test the user's model, because no stage trains it.
@@ -197,13 +218,12 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (few) { stage.rows("data", StageRows.PAIRS); }
         rated(stage, "data", RatingStage.HELD_OUT, 1, round);
         rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
-        costModel().ifPresent(model -> stage.costModel(model).safetyData(StageRows.heldOut(StageRows.SAFETY)));
-        return stage.withoutTemplate().failIfLengthSuffices().complete();
+        costModel().ifPresent(model -> stage.costModel(model).rows("safety_data", StageRows.heldOut(StageRows.SAFETY)));
+        return stage.set("fail_if_length_suffices", true).complete();
     }
 
     private StageDraft policy(int round) {
         StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).model(start());
-        if (hasGate()) { stage.afterGate(); }
         rewardModel(round).ifPresent(stage::rewardModel);
         if (stage.gives("reward_model")) {
             Notice.warning("settings", stage.name() + " uses a reward model that no gate tests. Give --reward_model"
@@ -215,7 +235,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                     RatingFolder.ofStage(named.out().resolve(stage.name())).toString()));
         }
         // With safety labels, the reward model punishes refusals. Imitation keeps them.
-        if (costModel().isPresent() || stage.hasPtxSettings()) { stage.ptxData(StageRows.PREFERRED); }
+        if (costModel().isPresent() || stage.hasPtxSettings()) { stage.rows("ptx_data", StageRows.PREFERRED); }
         costModel().ifPresent(model -> stage.costModel(model).thresholdFrom(name(GATE, round)));
         if (named.maxCompletionLength().isPresent() || data.longestAnswer() == 0) {
             stage.maxCompletionLength(answerTokens());
@@ -248,14 +268,20 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     /** A stage in which models answer prompts. */
     private StageDraft sampling(String name, String prompts) {
-        StageDraft stage = stage(name).data(prompts).skipLongPrompts();
+        StageDraft stage = stage(name).data(prompts).set("skip_bad_rows", true); // only long prompts are unusable
         if (named.dividesPrompts()) { stage.set("prompt_field", "prompt"); } // no column may join it a second time
         if (data.plain()) { stage.plainText(); }
         return stage;
     }
 
     private StageDraft stage(String name) {
-        return new StageDraft(name, Objects.requireNonNull(kinds(named, data.method()).get(name)), common);
+        Stage kind = Objects.requireNonNull(kinds(named, data.method()).get(name));
+        // An encoder reads plain texts, and the gate uses the template that the reward model has saved.
+        boolean ownTemplate = kind instanceof Gate || kind.makes() == Stage.Makes.REWARD_MODEL && hasEncoder();
+        Predicate<String> exists = other -> other.equals(GATE) ? hasGate() : data.rows().count(StageRows.PREFERRED) > 0;
+        StageDraft stage = new StageDraft(name, kind, common, flags(common.overrides(), name, kind, exists, ownTemplate));
+        if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
+        return UNCHECKED.contains(name) ? stage.set("verdict", false) : stage;
     }
 
     private static Stage training(String method) { return new TrainingStage(Objectives.find(method).orElseThrow()); }

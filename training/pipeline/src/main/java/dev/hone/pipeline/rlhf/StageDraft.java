@@ -5,15 +5,15 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
-import dev.hone.pipeline.ChosenSettings;
-import dev.hone.pipeline.Overrides;
-import dev.hone.pipeline.PipelineFile;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineSite;
-import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.StageRanks;
-import dev.hone.pipeline.StandIns;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.ChosenSettings;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineFile;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSite;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageRanks;
+import dev.hone.pipeline.plan.StandIns;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.RlhfStage;
@@ -27,7 +27,6 @@ import dev.hone.train.verdict.ReplacedModel;
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
 final class StageDraft {
     static final String ORIGIN = "hone rlhf";
-    private static final String TEMPLATE = "chat_template";
     private static final String BASELINE = "verdict_baseline";
 
     private final String name;
@@ -50,14 +49,13 @@ final class StageDraft {
         Model trainedIn(String stage) { return new Model(PipelinePlan.reference(stage), standIn); }
     }
 
-    StageDraft(String name, Stage kind, Common common) {
+    StageDraft(String name, Stage kind, Common common, Section given) {
         this.name = name;
         this.kind = kind;
         this.common = common;
         this.section = Results.row("command", kind.name());
-        this.given = common.overrides().values(name, kind.reader(), List.of());
+        this.given = given;
         if (!name.equals(kind.name())) { set("name", name); }
-        if (!common.settings().chatTemplate().isEmpty()) { set(TEMPLATE, common.settings().chatTemplate()); }
     }
 
     /** The overrides that none of these stages accepts. */
@@ -125,8 +123,6 @@ final class StageDraft {
 
     StageDraft costModel(Model model) { return model("cost_model", model); }
 
-    void safetyData(String rows) { rows("safety_data", rows); }
-
     void thresholdFrom(String gate) { input(PipelineStage.THRESHOLD, PipelinePlan.reference(gate), 0); }
 
     /** Sets a file of {@link StageRows} as the data, and its held-out rows if it has any. */
@@ -136,8 +132,6 @@ final class StageDraft {
 
     /** Whether the user has set a key such as {@code ptx_coef}. */
     boolean hasPtxSettings() { return given.keys().stream().anyMatch(key -> key.startsWith("ptx")); }
-
-    void ptxData(String rows) { rows("ptx_data", rows); }
 
     void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
 
@@ -160,40 +154,7 @@ final class StageDraft {
 
     StageDraft maxCompletionLength(int tokens) { return set("max_completion_length", tokens); }
 
-    /** Hone has written the prompts, so only their length can make them unusable. */
-    StageDraft skipLongPrompts() { return set("skip_bad_rows", true); }
-
-    StageDraft failIfLengthSuffices() { return set("fail_if_length_suffices", true); }
-
-    StageDraft withoutVerdict() {
-        given = given.without(given.keys().stream().filter(key -> key.contains("verdict")).toArray(String[]::new));
-        return set("verdict", false);
-    }
-
-    void plainText() { section.putIfAbsent(TEMPLATE, "none"); }
-
-    /** Leaves out the policy's chat template. Values that the user has given only to this stage stay. */
-    StageDraft withoutTemplate() {
-        section.remove(TEMPLATE);
-        given = common.overrides().values(name, kind.reader(),
-                List.of(TEMPLATE, "chat_template_kwargs", "system_prompt"));
-        return this;
-    }
-
-    /** Leaves the user's gate_accuracy to the stage gate, unless this one tests the reward model again. */
-    StageDraft afterGate() {
-        if (!given.keys().contains("gate_data")) {
-            given = common.overrides().values(name, kind.reader(), List.of("gate_accuracy"));
-        }
-        return this;
-    }
-
-    /** Adds the user's values for a stage that this one replaces. */
-    StageDraft inPlaceOf(String stage) {
-        Section other = common.overrides().values(stage, kind.reader(), List.of());
-        for (String key : other.keys()) { if (!given.keys().contains(key)) { given = given.with(key, other, key); } }
-        return this;
-    }
+    void plainText() { section.putIfAbsent("chat_template", "none"); }
 
     /** Completes a training with the settings that the rules choose for its role. */
     StageDraft choose(RlhfStage role) {

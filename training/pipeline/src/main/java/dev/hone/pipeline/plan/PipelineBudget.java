@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.io.Notice;
@@ -6,7 +6,6 @@ import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.TimeBudget;
-import dev.hone.train.report.TimeAccount;
 import dev.hone.train.settings.Deadline;
 
 /**
@@ -33,12 +32,6 @@ public final class PipelineBudget {
     /** Counts the seconds of the planning, or of a stage that has ended. */
     public void spend(double seconds) { spent += seconds; }
 
-    /** The result lacks the time of a killed process, but the manifest of a training has it. */
-    void spend(StageResult result) {
-        if (result.state() == StageResult.State.SKIPPED) { return; }
-        spend(Math.max(result.seconds(), TimeAccount.total(TimeAccount.read(result.stage().folder()))));
-    }
-
     /** The setting that limits the next stage to its share. Empty without a budget, or if it has its own limit. */
     public Map<String, Object> share(PipelineStage stage) {
         if (whole.isEmpty() || ownLimit(stage).isPresent()) { return Map.of(); }
@@ -51,14 +44,13 @@ public final class PipelineBudget {
     }
 
     /** A training that continues keeps its share, because its schedule depends on it. */
-    Map<String, Object> share(StageDecision decision) {
-        Map<String, Object> share = share(decision.stage());
-        if (share.isEmpty() || !decision.resumes() || decision.changes().contains(TimeBudget.KEY)) { return share; }
-        String stored = StoredManifest.read(decision.stage().folder()).text(TimeBudget.KEY);
-        return stored.isEmpty() ? share : Map.of(TimeBudget.KEY, stored);
+    public Map<String, Object> earlierShare(PipelineStage stage) {
+        Map<String, Object> share = share(stage);
+        String stored = StoredManifest.read(stage.folder()).text(TimeBudget.KEY);
+        return share.isEmpty() || stored.isEmpty() ? share : Map.of(TimeBudget.KEY, stored);
     }
 
-    Optional<Notice> overrun() { return overrun("took "); }
+    public Optional<Notice> overrun() { return overrun("took "); }
 
     /** As {@link #overrun()}, after a plan has spent its estimates. */
     Optional<Notice> expectedOverrun() { return overrun("will take about "); }

@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
 import dev.hone.config.io.Activity;
@@ -10,10 +10,11 @@ import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.ChosenSettings;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.StageNeed;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.choice.RlhfStage;
-import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.RunSettings;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,16 +25,9 @@ public final class ResultModel {
 
     private ResultModel() {}
 
-    /** Whether Hone has chosen to leave a stage's adapter unmerged until it becomes the result. */
-    public static boolean merges(PipelineStage stage) {
-        return stage.config().find(AdapterSettings.class)
-                .filter(adapter -> adapter.trainMode().ranked() && !adapter.mergeAdapter()).isPresent()
-                && RlhfStage.ORIGIN.equals(ChosenSettings.marked(stage).origins().get("merge_adapter"));
-    }
-
     /** A merged model has its adapter next to it, as in the folder of a run. */
     static void save(PipelineStage stage, Path out) {
-        if (!merges(stage) || !AdapterFolder.isAdapter(stage.model())) {
+        if (!ChosenSettings.merges(stage) || !AdapterFolder.isAdapter(stage.model())) {
             link(stage.model(), out);
             return;
         }

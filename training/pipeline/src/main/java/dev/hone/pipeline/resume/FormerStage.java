@@ -1,9 +1,10 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.resume;
 
 import module java.base;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
-import dev.hone.pipeline.PipelineState.Entry;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.resume.PipelineState.Entry;
 import dev.hone.train.run.ResumeRules.Effect;
 import dev.hone.train.run.ResumeRules;
 
@@ -11,7 +12,7 @@ import dev.hone.train.run.ResumeRules;
  * Compares a stage with its last run, possibly by an older version of Hone. A setting that this version did not have,
  * or had another default for, counts as unchanged unless the user sets it now.
  */
-public record FormerStage(PipelineStage stage, Entry entry) {
+record FormerStage(PipelineStage stage, Entry entry) {
     /**
      * The keys whose values or inputs have changed, and the earlier stages whose results have.
      *
@@ -43,7 +44,7 @@ public record FormerStage(PipelineStage stage, Entry entry) {
         Set<String> given = new HashSet<>(stage.config().origins().keySet());
         given.addAll(manifest.hasSettings() ? manifest.origins().keySet() : former.keySet());
         given.retainAll(keys);
-        given.removeIf(key -> same(now.getOrDefault(key, ""), former.getOrDefault(key, "")));
+        given.removeIf(key -> PipelineStage.same(now.getOrDefault(key, ""), former.getOrDefault(key, "")));
         return given;
     }
 
@@ -51,17 +52,5 @@ public record FormerStage(PipelineStage stage, Entry entry) {
         return ResumeRules.BATCH.stream()
                 .mapToDouble(key -> TryParse.number(settings.getOrDefault(key, "")).orElse(1.0))
                 .reduce(1, (rows, factor) -> rows * factor);
-    }
-
-    /** Integers equal their decimal form: 500 and 500.0. The order of a map's entries can differ in each process. */
-    public static boolean same(String value, String other) {
-        double number = TryParse.number(value).orElse(Double.NaN);
-        return entries(value).equals(entries(other)) || number == TryParse.number(other).orElse(Double.NaN);
-    }
-
-    private static List<String> entries(String value) {
-        return value.matches("\\{\\w[^{}]*}")
-                ? Stream.of(value.substring(1, value.length() - 1).split(", ", -1)).sorted().map("{"::concat).toList()
-                : List.of(value);
     }
 }

@@ -1,9 +1,14 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
+import dev.hone.config.ConfigWriter;
+import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile.Staged;
 import dev.hone.config.YamlFile;
 import dev.hone.config.io.TryParse;
+import dev.hone.model.StoredManifest;
+import dev.hone.pipeline.io.Results;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads a pipeline's file. A path that begins with {@value #FOLDER} is relative to the file. So is a path inside
@@ -12,22 +17,48 @@ import dev.hone.config.io.TryParse;
 public final class PipelineFile {
     public static final String FOLDER = "$folder";
     public static final String STAGES = "stages";
+    public static final String RESULT = "result";
 
+    private final Path file;
     private final Path folder;
     private final Staged written;
     private final Optional<String> formerPlace;
 
-    public PipelineFile(Path file) {
+    /** The content of a file that is not written yet. Mistakes name {@code origin} as their place. */
+    public record Content(Map<String, Object> shared, List<Map<String, Object>> stages, String origin) {
+        public String yaml() {
+            Map<String, Object> all = new LinkedHashMap<>(shared);
+            all.put(STAGES, stages);
+            return ConfigWriter.yaml(all);
+        }
+    }
+
+    public PipelineFile(Path file, Content content) {
+        this(file, new Staged(Section.of(content.shared, content.origin),
+                content.stages.stream().map(stage -> Section.of(stage, content.origin)).toList()));
+    }
+
+    public PipelineFile(Path file) { this(file, YamlFile.staged(file, STAGES)); }
+
+    private PipelineFile(Path file, Staged written) {
+        this.file = file;
         this.folder = Objects.requireNonNullElse(file.getParent(), Path.of("."));
-        this.written = YamlFile.staged(file, STAGES);
+        this.written = written;
         // Older versions did not store out in the state, but hone rlhf wrote it into the first line.
         Optional<String> ofRlhf = CommandHeading.read(file).value("out")
-                .filter(_ -> Stream.of(PipelineState.FILE, ChosenSettings.FILE).map(folder::resolve)
+                .filter(_ -> Stream.of(StoredManifest.PIPELINE, ChosenSettings.FILE).map(folder::resolve)
                         .anyMatch(Files::exists));
         this.formerPlace = written.shared().text("out")
                 .filter(out -> !out.matches("(\\./?)?") && !out.startsWith(FOLDER))
-                .filter(out -> ofRlhf.equals(Optional.of(out)) || out.equals(PipelineState.read(folder).out()))
+                .filter(out -> ofRlhf.equals(Optional.of(out)) || out.equals(storedOut()))
                 .map(out -> Path.of(out).toString());
+    }
+
+    Path path() { return file; }
+
+    private String storedOut() {
+        return Results.read(folder.resolve(StoredManifest.PIPELINE), JsonNode.class)
+                .map(state -> state.path("out").asString("")).orElse("");
     }
 
     /** The value of {@code out} as the file has it. */

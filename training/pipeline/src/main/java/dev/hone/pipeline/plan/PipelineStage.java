@@ -1,8 +1,9 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.config.io.TryParse;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -13,7 +14,7 @@ import dev.hone.train.run.ResumeRules;
 /** A stage with its settings, in which folders replace the references to the earlier stages that it {@code uses}. */
 public record PipelineStage(String name, Stage kind, Section section, Section shared, List<String> uses,
         Path folder, Config config) {
-    static final Pattern GLOB = Pattern.compile("[*?\\[{]");
+    public static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
     static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES);
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
@@ -26,7 +27,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     public boolean makesModel() { return kind.makes().isModel(); }
 
     /** The model or the data that later stages read; for other stages, the folder. */
-    Path result() {
+    public Path result() {
         return switch (kind.makes()) {
             case POLICY, REWARD_MODEL -> model();
             case DATA -> folder.resolve(Stage.ROWS);
@@ -34,19 +35,19 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         };
     }
 
-    boolean lacksResult() { return kind.makes() != Stage.Makes.NOTHING && !Files.exists(result()); }
+    public boolean lacksResult() { return kind.makes() != Stage.Makes.NOTHING && !Files.exists(result()); }
 
     public boolean hasCheckpoint() {
         return Files.isDirectory(folder) && !new CheckpointFolder(folder, _ -> {}).steps().isEmpty();
     }
 
     /** Whether a training has saved its model, but has not completed its verdict. */
-    boolean lacksCheck() { return makesModel() && Verdict.read(folder).filter(Verdict::isUnfinished).isPresent(); }
+    public boolean lacksCheck() { return makesModel() && Verdict.read(folder).filter(Verdict::isUnfinished).isPresent(); }
 
-    PipelineStage with(Config other) { return new PipelineStage(name, kind, section, shared, uses, folder, other); }
+    public PipelineStage with(Config other) { return new PipelineStage(name, kind, section, shared, uses, folder, other); }
 
     /** The settings as text. */
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>();
         config.toMap().forEach((name, value) -> settings.put(name, String.valueOf(value)));
         settings.keySet().removeAll(DECIDED);
@@ -54,7 +55,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     }
 
     /** The name of the earlier stage that writes a path, if this one uses its result. */
-    Optional<String> source(Path path) {
+    public Optional<String> source(Path path) {
         return uses.stream().filter(stage -> path.startsWith(folder.resolveSibling(stage))).findFirst();
     }
 
@@ -63,7 +64,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
      *
      * @param before digests of earlier stages
      */
-    Map<String, String> contents(Map<String, String> before) {
+    public Map<String, String> contents(Map<String, String> before) {
         Map<String, String> contents = new TreeMap<>(InputDigests.of(config.records(), this::source));
         contents.put("command", kind.identity());
         uses.forEach(stage -> contents.put(PipelinePlan.reference(stage), before.getOrDefault(stage, "")));
@@ -73,7 +74,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     /** Equal for two runs if the given settings and the inputs that determine their results are equal. */
     public String digest(Map<String, String> before) { return digestWith(contents(before)); }
 
-    String digestWith(Map<String, String> contents) {
+    public String digestWith(Map<String, String> contents) {
         Map<String, Object> parts = new TreeMap<>(config.given());
         parts.replaceAll((_, value) -> value instanceof Map<?, ?> map ? new TreeMap<Object, Object>(map) : value);
         parts.putAll(contents);
@@ -85,10 +86,22 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     }
 
     /** The values of these settings that are not empty. */
-    Stream<String> values(List<String> keys) {
+    public Stream<String> values(List<String> keys) {
         Map<String, Object> values = config.toMap();
         return keys.stream().flatMap(key -> Stream.ofNullable(values.get(key)))
                 .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
                 .map(String::valueOf).filter(text -> !text.isEmpty());
+    }
+
+    /** Integers equal their decimal form: 500 and 500.0. The order of a map's entries can differ in each process. */
+    public static boolean same(String value, String other) {
+        double number = TryParse.number(value).orElse(Double.NaN);
+        return entries(value).equals(entries(other)) || number == TryParse.number(other).orElse(Double.NaN);
+    }
+
+    private static List<String> entries(String value) {
+        return value.matches("\\{\\w[^{}]*}")
+                ? Stream.of(value.substring(1, value.length() - 1).split(", ", -1)).sorted().map("{"::concat).toList()
+                : List.of(value);
     }
 }

@@ -1,16 +1,18 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.resume;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.UrlKeys;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
 
 /**
  * The results of earlier runs by stage, stored in {@code pipeline.json} in the folder of the pipeline.
  *
- * @param out the value of {@code out} in the pipeline's file; see {@link PipelineFile}
+ * @param out the value of {@code out} in the pipeline's file
  * @param replaced the last entries of the stages that are starting again
  */
 public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.Include.NON_EMPTY) String out,
@@ -43,14 +45,14 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         }
 
         /** @param before digests of earlier stages */
-        static Entry of(PipelineStage stage, Map<String, String> before) {
+        public static Entry of(PipelineStage stage, Map<String, String> before) {
             Map<String, String> contents = stage.contents(before);
             Map<String, String> settings = stage.settings();
             settings.replaceAll((_, value) -> UrlKeys.masked(value));
             return new Entry("begun", stage.digestWith(contents), 0, Map.of(), settings, contents, Map.of(), Map.of());
         }
 
-        boolean done() { return state.equals("done"); }
+        public boolean done() { return state.equals("done"); }
 
         /** The settings by today's names. */
         Map<String, String> currentSettings() {
@@ -61,7 +63,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         }
 
         /** Leaves out infinite metrics, which JSON does not support. */
-        Entry after(double time, Stage.Outcome outcome) {
+        public Entry after(double time, Stage.Outcome outcome) {
             Map<String, Double> finite = new LinkedHashMap<>(outcome.numbers());
             finite.values().removeIf(value -> !Double.isFinite(value));
             return new Entry(outcome.finished() ? "done" : "begun", digest, time, finite, settings, contents, inputs,
@@ -93,7 +95,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
                 .orElseGet(() -> new PipelineState(Map.of(), "", Map.of()));
     }
 
-    static PipelineState of(PipelinePlan plan) {
+    public static PipelineState of(PipelinePlan plan) {
         PipelineState stored = read(plan.out());
         return new PipelineState(stored.stages, plan.writtenOut(), stored.replaced);
     }
@@ -109,24 +111,24 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
     }
 
     /** Older versions also wrote {@code done} after an interrupted check. */
-    boolean isDone(PipelineStage stage) {
+    public boolean isDone(PipelineStage stage) {
         return find(stage).filter(Entry::done).isPresent() && !stage.lacksResult()
                 && !(stage.hasCheckpoint() && stage.lacksCheck());
     }
 
     /** The digest of each stage's last run. */
-    Map<String, String> digests() {
+    public Map<String, String> digests() {
         return stages.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().digest()));
     }
 
     /** Whether a stage has finished with its present inputs. A skipped stage may have had others. */
-    boolean isCurrent(PipelineStage stage) {
+    public boolean isCurrent(PipelineStage stage) {
         return find(stage).filter(entry -> entry.done() && entry.contents().equals(stage.contents(digests())))
                 .isPresent();
     }
 
-    void begin(PipelineStage stage, Entry entry) {
+    public void begin(PipelineStage stage, Entry entry) {
         find(stage).filter(_ -> stage.makesModel())
                 .flatMap(last -> started(stage).map(time -> new Replaced(time, last)))
                 .ifPresent(last -> replaced.put(stage.name(), last));
@@ -134,7 +136,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
     }
 
     /** An unfinished stage keeps its replaced entry, because it may have stopped before it changed its folder. */
-    void end(PipelineStage stage, Entry entry) {
+    public void end(PipelineStage stage, Entry entry) {
         if (entry.done()) { replaced.remove(stage.name()); }
         write(stage, entry);
     }

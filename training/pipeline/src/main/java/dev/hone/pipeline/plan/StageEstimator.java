@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.Config;
@@ -34,7 +34,7 @@ public final class StageEstimator {
     private final List<String> faults = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
     private Map<String, RunEstimate> measured = Map.of();
-    private Predicate<PipelineStage> merges = ResultModel::merges;
+    private Predicate<PipelineStage> merges = ChosenSettings::merges;
     private Optional<StageNeed> merging = Optional.empty();
     /** A policy is expected to answer at the length that the last SFT has taught it. */
     private OptionalDouble answerTokens = OptionalDouble.empty();
@@ -119,7 +119,7 @@ public final class StageEstimator {
                 each -> RunEstimate.fileSeconds(each.model()) + each.seconds(site.hardware(each.model(), 1))).sum()));
         inferences.stream().map(each -> MemoryNeed.of(each, site.hardware(each.model(), 1)))
                 .max(Comparator.comparingDouble(MemoryNeed::least))
-                .ifPresent(memory -> spend(new StageNeed(stage.name(), memory, 0, 0, seconds, Optional.empty())));
+                .ifPresent(memory -> spend(new StageNeed(stage.name(), false, memory, 0, 0, seconds, Optional.empty())));
     }
 
     private void addTraining(PipelineStage stage, RunPlan run) {
@@ -141,7 +141,7 @@ public final class StageEstimator {
         MemoryNeed memory = read.isPresent() || rows == Rows.LIMITS ? estimate.need() : limits.need().withAnyRows(run);
         DiskNeed disk = estimate.disk();
         long present = size(stage.folder().toFile()); // the stage keeps or replaces these files
-        spend(new StageNeed(stage.name(), memory, disk.peak(estimate.steps(), 0) - present,
+        spend(new StageNeed(stage.name(), true, memory, disk.peak(estimate.steps(), 0) - present,
                 disk.finished(estimate.steps()) - present,
                 read.isPresent() ? time(() -> estimate.time().total()) : OptionalDouble.empty(), read));
         if (plan.results().contains(stage.name()) && merges.test(stage)) { addMerging(run.settings(), estimate); }
@@ -154,7 +154,7 @@ public final class StageEstimator {
 
     private void addMerging(JobSettings job, RunEstimate estimate) {
         long saved = GpuWeights.count(job.model().model()).parameters() * job.run().saveDtype().dtype().bytes();
-        merging = Optional.of(new StageNeed(StageNeed.MERGING,
+        merging = Optional.of(new StageNeed(StageNeed.MERGING, false,
                 MemoryNeed.ofMerging(site.hardware(job.model(), 1), estimate.mergingBytes()), saved, saved,
                 time(() -> RunEstimate.fileSeconds(job.model())), Optional.empty()));
     }

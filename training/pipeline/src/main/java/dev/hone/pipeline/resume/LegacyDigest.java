@@ -1,9 +1,10 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.resume;
 
 import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
@@ -18,6 +19,7 @@ public record LegacyDigest(PipelineStage stage) {
     /** The inputs in every stored digest, in their order. This list is a part of the format and must not change. */
     private static final List<String> FIRST_INPUTS = List.of("before", "chat_template", "data", "eval_data",
             "gate_data", "model", "ref_model", "reward_model", "value_model");
+    static final String ANY_INPUT = "an input";
     /** Larger files are identified by size and time. */
     private static final long READ_WHOLE = 64L << 20;
 
@@ -35,7 +37,7 @@ public record LegacyDigest(PipelineStage stage) {
         Map<String, String> inputs = entry.inputs().isEmpty() ? Map.of() : furtherInputs();
         entry.inputs().forEach((key, digest) -> { if (!digest.equals(inputs.get(key))) { changed.add(key); } });
         if (!entry.digest().equals(digest(entry.settings(), entry.inputs(), before)) && !hasSameData()) {
-            changed.add("an input");
+            changed.add(ANY_INPUT);
         }
         return changed;
     }

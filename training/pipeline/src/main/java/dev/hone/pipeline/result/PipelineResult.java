@@ -1,8 +1,11 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.train.report.Verdict;
 
@@ -15,8 +18,6 @@ import dev.hone.train.report.Verdict;
  * @param checkedBy the stages whose verdicts describe the model
  */
 public record PipelineResult(Path model, Optional<PipelineStage> stage, String origin, List<PipelineStage> checkedBy) {
-    public static final String KEY = "result";
-    static final String MODEL = "model";
     private static final String INPUT = "the input model";
     private static final String FROM = "from the stage ";
 
@@ -40,7 +41,7 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
         Path model = CompareStage.models(comparison.config()).get(choice.winner());
         Optional<PipelineStage> stage = passed.stream().filter(each -> each.model().equals(model)).findFirst();
         Stream<PipelineStage> evaluations = passed.stream().filter(each -> each.kind() instanceof EvaluationStage
-                && each.values(List.of(MODEL)).anyMatch(model.toString()::equals));
+                && each.values(List.of("model")).anyMatch(model.toString()::equals));
         return new PipelineResult(model, stage,
                 stage.map(each -> FROM + each.name()).orElse(choice.winner() == 0 ? INPUT : "from " + model),
                 Stream.concat(Stream.of(comparison), evaluations).toList());

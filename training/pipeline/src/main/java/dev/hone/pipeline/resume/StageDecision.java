@@ -1,8 +1,11 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.resume;
 
 import module java.base;
-import dev.hone.pipeline.PipelineSettings.Part;
-import dev.hone.pipeline.PipelineState.Entry;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineSettings.Part;
+import dev.hone.pipeline.plan.PipelineSettings;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.resume.PipelineState.Entry;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.run.ResumeRules.Effect;
 import dev.hone.train.run.ResumeRules;
@@ -15,8 +18,8 @@ import dev.hone.train.settings.JobSettings;
  * @param changes the names of the settings, inputs and earlier stages that cause the action. For a stage that is kept,
  *         the changed settings that it does not get.
  */
-record StageDecision(PipelineStage stage, Action action, Entry entry, List<String> changes) {
-    enum Action {
+public record StageDecision(PipelineStage stage, Action action, Entry entry, List<String> changes) {
+    public enum Action {
         SKIP,
         KEEP,
         /** Resumes a finished training for a new verdict. */
@@ -29,7 +32,7 @@ record StageDecision(PipelineStage stage, Action action, Entry entry, List<Strin
     }
 
     /** The decisions for all stages, in their order. */
-    static List<StageDecision> all(PipelineSettings settings, PipelinePlan plan, PipelineState state) {
+    public static List<StageDecision> all(PipelineSettings settings, PipelinePlan plan, PipelineState state) {
         Rules rules = new Rules(settings, plan, state, new HashMap<>());
         List<StageDecision> decisions = new ArrayList<>();
         for (PipelineStage stage : plan.stages()) {
@@ -39,12 +42,12 @@ record StageDecision(PipelineStage stage, Action action, Entry entry, List<Strin
         return decisions;
     }
 
-    boolean runs() { return action != Action.SKIP && action != Action.KEEP; }
+    public boolean runs() { return action != Action.SKIP && action != Action.KEEP; }
 
-    boolean resumes() { return action == Action.CHECK || action == Action.CONTINUE; }
+    public boolean resumes() { return action == Action.CHECK || action == Action.CONTINUE; }
 
     /** The words after the stage's title. */
-    String describe() {
+    public String describe() {
         String names = String.join(", ", changes);
         String cause = changes.isEmpty() ? "" : ", because " + names + " changed";
         return switch (action) {

@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.io.Notice;
@@ -14,10 +14,10 @@ import dev.hone.train.memory.MemoryNeed;
  * @param seconds empty if its rows were not read
  * @param training the estimate of a training whose rows were read
  */
-public record StageNeed(String name, MemoryNeed memory, long diskPeak, long diskKept, OptionalDouble seconds,
-        Optional<RunEstimate> training) {
+public record StageNeed(String name, boolean trains, MemoryNeed memory, long diskPeak, long diskKept,
+        OptionalDouble seconds, Optional<RunEstimate> training) {
     /** No stage has this name, because it has spaces. */
-    static final String MERGING = "merging the result";
+    public static final String MERGING = "merging the result";
 
     public int devices() { return memory.hardware().devices(); }
 

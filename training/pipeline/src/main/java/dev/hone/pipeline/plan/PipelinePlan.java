@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.Config;
@@ -12,8 +12,8 @@ import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
-import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.plan.PipelineSettings.Part;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.Stage;
@@ -28,6 +28,8 @@ import dev.hone.train.task.DataCheck;
 
 /** The stages of a file in their order, with validated settings. */
 public final class PipelinePlan {
+    /** The folder of the result. */
+    public static final String MODEL = "model";
     private static final String STAGE = "stage ";
     private static final String BEFORE = "before";
     private static final String TEMPLATE = "chat_template";
@@ -39,7 +41,7 @@ public final class PipelinePlan {
     private static final List<String> MODELS = Stream.of(POLICIES, SCORERS, List.of(CompareStage.CANDIDATES))
             .flatMap(List::stream).toList();
 
-    private final Path file;
+    private final PipelineFile file;
     private final List<Stage> kinds;
     private final Path out;
     private final String writtenOut;
@@ -53,18 +55,19 @@ public final class PipelinePlan {
 
     public PipelinePlan(Path file, List<Stage> kinds) { this(file, kinds, Overrides.of(Map.of())); }
 
+    public PipelinePlan(Path file, List<Stage> kinds, Overrides flags) { this(new PipelineFile(file), kinds, flags); }
+
     /** Reads no model and no data; see {@link #fetch}. */
-    public PipelinePlan(Path file, List<Stage> kinds, Overrides overrides) {
-        PipelineFile written = new PipelineFile(file);
-        YamlFile.Staged staged = written.resolved();
-        this.writtenOut = overrides.take("out").isPresent() ? "" : written.out();
+    public PipelinePlan(PipelineFile file, List<Stage> kinds, Overrides overrides) {
+        YamlFile.Staged staged = file.resolved();
+        this.writtenOut = overrides.take("out").isPresent() ? "" : file.out();
         this.file = file;
         this.kinds = kinds;
         this.overrides = overrides;
         Optional<String> folder = overrides.take("out").or(() -> staged.shared().text("out"));
         this.out = Path.of(folder.orElse("."));
-        this.common = staged.shared().without("out", PipelineResult.KEY);
-        this.results = staged.shared().texts(PipelineResult.KEY);
+        this.common = staged.shared().without("out", PipelineFile.RESULT);
+        this.results = staged.shared().texts(PipelineFile.RESULT);
         if (folder.isEmpty()) {
             problems.add(staged.shared().problem("out", "the folder of the pipeline",
                     "Write out: runs/NAME at the top."));
@@ -75,8 +78,8 @@ public final class PipelinePlan {
                 "a key of at least one stage",
                 "No stage has a setting of this name; hone help COMMAND lists the settings of a command.")));
         List<String> models = makers(each -> each.makes().isModel());
-        if (delivers() && (!models.containsAll(results) || made.containsKey(PipelineResult.MODEL))) {
-            problems.add(staged.shared().problem(PipelineResult.KEY,
+        if (delivers() && (!models.containsAll(results) || made.containsKey(MODEL))) {
+            problems.add(staged.shared().problem(PipelineFile.RESULT,
                     "names of stages with a model: " + String.join(", ", models),
                     "The result goes into the folder model, so no stage can have this name."));
         }
@@ -89,13 +92,13 @@ public final class PipelinePlan {
     private void refuseOwnModels(PipelineStage stage) {
         if (!stage.makesModel() && !(stage.kind() instanceof CompareStage)) { return; }
         List<String> written = new ArrayList<>(names().subList(stages.indexOf(stage) + 1, stages.size()));
-        if (delivers()) { written.addAll(List.of(PipelineResult.MODEL, "model-adapter")); }
+        if (delivers()) { written.addAll(List.of(MODEL, "model-adapter")); }
         stage.config().inputs(Setting.Names.MODEL::equals).forEach((key, models) -> models.forEach(model -> ReadFiles
                 .modelInside(STAGE + stage.name() + ": " + key, model, out, written).ifPresent(problems::add)));
     }
 
     /** Downloads the data sets and then the models of all stages, and replaces their names by paths. */
-    PipelinePlan fetch(PipelineSettings selection, Consumer<String> notes) {
+    public PipelinePlan fetch(PipelineSettings selection, Consumer<String> notes) {
         Hub hub = Models.names(notes);
         requireColumns(selection);
         if (downloads(Setting.Names.DATASET)) {
@@ -121,7 +124,7 @@ public final class PipelinePlan {
     }
 
     /** Reports the faults of all these stages together. Data that an earlier stage will write cannot be checked. */
-    void requireData(List<PipelineStage> checked, Consumer<PipelineStage> check) {
+    public void requireData(List<PipelineStage> checked, Consumer<PipelineStage> check) {
         List<String> writers = makers(each -> each.makes() == Makes.DATA);
         List<String> faults = new ArrayList<>();
         for (PipelineStage stage : checked) {
@@ -137,7 +140,7 @@ public final class PipelinePlan {
     /** The number of devices that train a stage together. */
     public int devices(PipelineStage stage) { return ranks(stage).devices(); }
 
-    StageRanks ranks(PipelineStage stage) { return ranks.getOrDefault(stage.name(), StageRanks.ONE); }
+    public StageRanks ranks(PipelineStage stage) { return ranks.getOrDefault(stage.name(), StageRanks.ONE); }
 
     /**
      * The settings of a stage for checks before its inputs exist. The model of each earlier stage is replaced by the
@@ -178,16 +181,16 @@ public final class PipelinePlan {
     public static String reference(String stage) { return STAGE + stage; }
 
     /** The same file with further flags. */
-    PipelinePlan with(Map<String, ?> flags) { return new PipelinePlan(file, kinds, overrides.with(flags)); }
+    public PipelinePlan with(Map<String, ?> flags) { return new PipelinePlan(file, kinds, overrides.with(flags)); }
 
-    Path file() { return file; }
+    public Path file() { return file.path(); }
 
     public Path out() { return out; }
 
     /** The value of {@code out} in the file; empty if a flag replaces it. */
-    String writtenOut() { return writtenOut; }
+    public String writtenOut() { return writtenOut; }
 
-    /** The stages whose model can become the pipeline's, see {@link PipelineResult}. */
+    /** The stages whose model can become the pipeline's. */
     public List<String> results() { return results; }
 
     /** The stage that chooses the result. */
@@ -200,7 +203,7 @@ public final class PipelinePlan {
     public List<PipelineStage> stages() { return List.copyOf(stages); }
 
     /** The gate that measures the threshold of a stage. */
-    Optional<PipelineStage> thresholdGate(PipelineStage stage) {
+    public Optional<PipelineStage> thresholdGate(PipelineStage stage) {
         return stages.stream().filter(other -> other.kind() instanceof Gate && stage.uses().contains(other.name()))
                 .findFirst();
     }

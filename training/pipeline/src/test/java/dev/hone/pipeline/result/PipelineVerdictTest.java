@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,8 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.train.report.TimeAccount;
 
 /** The state of a stage after a run, with its total time and its metrics. */
 public record StageResult(PipelineStage stage, State state, double seconds, Map<String, Double> numbers) {
@@ -14,6 +16,11 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
         RAN, STOPPED, ALREADY_DONE, SKIPPED;
 
         @Override public String toString() { return name().toLowerCase(Locale.ROOT).replace('_', ' '); }
+    }
+
+    /** The seconds that count for a budget. Only the manifest of a training has those of a killed process. */
+    public double spent() {
+        return state == State.SKIPPED ? 0 : Math.max(seconds, TimeAccount.total(TimeAccount.read(stage.folder())));
     }
 
     Map<String, String> row() {

@@ -1,10 +1,10 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.model.ModelException;
-import dev.hone.pipeline.PipelineEstimate.Resource;
-import dev.hone.pipeline.PipelineEstimate.Shortfall;
+import dev.hone.pipeline.plan.PipelineEstimate.Resource;
+import dev.hone.pipeline.plan.PipelineEstimate.Shortfall;
 import dev.hone.text.DataException;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TrainingChoice;
@@ -33,22 +33,6 @@ public record PipelineFit(PipelineEstimate estimate, String command, Variants va
         return new PipelineFit(new StageEstimator(plan, site, StageEstimator.Rows.READ).estimate(_ -> true),
                 "hone pipeline " + plan.file(), (flags, other) -> Optional
                         .of(new StageEstimator(plan.with(flags), other, StageEstimator.Rows.READ).estimate(_ -> true)));
-    }
-
-    /** The plan of the stages that a run has still to do. */
-    static PipelineFit ofRun(PipelinePlan plan, PipelineSettings selection, List<StageDecision> decisions,
-            PipelineSite site) {
-        List<String> open = decisions.stream()
-                .filter(each -> each.runs() && each.action() != StageDecision.Action.CHECK)
-                .map(each -> each.stage().name()).toList();
-        BiFunction<PipelinePlan, PipelineSite, PipelineEstimate> estimator = (stages,
-                place) -> new StageEstimator(stages,
-                        place, StageEstimator.Rows.READ_IF_TIGHT).estimate(stage -> open.contains(stage.name()));
-        return new PipelineFit(estimator.apply(plan, site),
-                "hone pipeline " + plan.file() + (selection.resume() ? " --resume" : ""),
-                (flags, other) -> Optional.of(plan.with(flags).fetch(selection, _ -> {}))
-                        .filter(changed -> Pipeline.losses(selection, changed).equals(Pipeline.losses(selection, plan)))
-                        .map(changed -> estimator.apply(changed, other)));
     }
 
     /** @throws ModelException with the stages, the missing amounts and a remedy */
@@ -115,8 +99,7 @@ public record PipelineFit(PipelineEstimate estimate, String command, Variants va
 
     private Map<String, Object> ofShortStages(Map<String, Object> change) {
         Map<String, Object> flags = new TreeMap<>();
-        estimate.shortfalls().stream().map(Shortfall::stage)
-                .filter(stage -> stage.diskPeak() != 0 && !stage.name().equals(StageNeed.MERGING)) // the trainings
+        estimate.shortfalls().stream().map(Shortfall::stage).filter(StageNeed::trains)
                 .forEach(stage -> change.forEach((key, value) -> flags.put(stage.name() + "." + key, value)));
         return flags;
     }

@@ -1,29 +1,23 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
 import dev.hone.eval.GateException;
-import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.BeforeAfter;
-import dev.hone.train.report.Curve;
-import dev.hone.train.report.KeyMetrics;
-import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.Verdict;
-import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.run.RunSummary;
-import tools.jackson.databind.JsonNode;
 
 /** The results of a pipeline's stages, and the model, the verdict and the report that follow from them. */
 public final class PipelineRun {
-    private static final int ANSWERS = 3;
-
     private final PipelinePlan plan;
     private final double planning;
     private final List<StageResult> results = new ArrayList<>();
@@ -32,14 +26,14 @@ public final class PipelineRun {
     private double saving;
 
     /** @param planning seconds before the first stage */
-    PipelineRun(PipelinePlan plan, double planning) {
+    public PipelineRun(PipelinePlan plan, double planning) {
         this.plan = plan;
         this.planning = planning;
     }
 
-    void add(StageResult result) { results.add(result); }
+    public void add(StageResult result) { results.add(result); }
 
-    PipelineRun stopIn(PipelineStage stage) {
+    public PipelineRun stopIn(PipelineStage stage) {
         stopped = Optional.of(stage);
         return this;
     }
@@ -62,13 +56,13 @@ public final class PipelineRun {
 
     public Path out() { return plan.out(); }
 
-    public Path model() { return out().resolve(PipelineResult.MODEL); }
+    public Path model() { return out().resolve(PipelinePlan.MODEL); }
 
     public Path report() { return out().resolve("pipeline.html"); }
 
     public List<Map<String, String>> table() { return results.stream().map(StageResult::row).toList(); }
 
-    private PipelineTime time() { return PipelineTime.of(planning, results, saving); }
+    PipelineTime time() { return PipelineTime.of(planning, results, saving); }
 
     /** The whole time by part; empty if it is short. */
     public Optional<String> timeLine() { return TimeAccount.line(time().total()); }
@@ -78,10 +72,10 @@ public final class PipelineRun {
 
     private List<PipelineStage> stages() { return results.stream().map(StageResult::stage).toList(); }
 
-    private Optional<PipelineResult> result() { return PipelineResult.of(plan, results); }
+    Optional<PipelineResult> result() { return PipelineResult.of(plan, results); }
 
     /** Whether a stage has worked in this run. */
-    boolean hasRun(String stage) {
+    public boolean hasRun(String stage) {
         return results.stream()
                 .anyMatch(each -> each.stage().name().equals(stage) && each.state() == StageResult.State.RAN);
     }
@@ -110,7 +104,7 @@ public final class PipelineRun {
         Verdict verdict = verdict();
         verdict.write(out());
         Results.replace(out().resolve(PipelineTime.FILE), time());
-        page(verdict, out(), stages()).write(report());
+        new PipelineReport(this).page(verdict, out(), stages()).write(report());
         return this;
     }
 
@@ -137,50 +131,5 @@ public final class PipelineRun {
         RunVerdict verdict = verdict().published();
         return new RunSummary(RunLoop.End.FINISHED, steps, verdict.headline(), model(), report(),
                 source.map(StageResult::numbers).orElse(Map.of()), samples, verdict);
-    }
-
-    private ReportPage page(Verdict verdict, Path out, List<PipelineStage> stages) {
-        Map<Path, String> reports = new LinkedHashMap<>();
-        for (PipelineStage stage : stages) {
-            Path report = new RunFolder(stage.folder()).report();
-            if (!Files.isRegularFile(report)) { continue; }
-            reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
-                    stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
-        }
-        ReportPage page = verdict.page("Pipeline", verdict.headline())
-                .subtitle(origin().map(origin -> "The model is " + origin).orElse("The stages of " + out));
-        Optional<Choice> choice = result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
-        choice.ifPresent(each -> each.addTo(page));
-        page.links("Reports", reports).table("Stages", table());
-        if (choice.isEmpty()) {
-            result().flatMap(PipelineResult::stage).map(PipelineStage::folder)
-                    .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
-                    .ifPresent(ofResult -> ofResult.addAnswers(page));
-            stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
-        }
-        Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
-        for (PipelineStage stage : stages) {
-            page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)
-                    .stream().map(PipelineRun::answers).toList());
-            Path file = new RunFolder(stage.folder()).metrics();
-            if (!Files.isRegularFile(file)) { continue; }
-            RunHistory history = RunHistory.read(file);
-            Stream<String> main = KeyMetrics.of(history.names()).names().stream()
-                    .limit(history.names().contains("cost") ? 2 : 1);
-            for (String metric : Stream.concat(main, StageResult.addedRewards(history.names())).toList()) {
-                curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
-            }
-        }
-        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addGeneral(page, " in " + stage.name()));
-        curves.forEach(page::runs);
-        return page.folded().table("Time in seconds", time().table());
-    }
-
-    private static ReportPage.Answers answers(JsonNode row) {
-        Map<String, String> given = new LinkedHashMap<>();
-        for (String side : List.of("before", "after")) {
-            if (row.has(side)) { given.put(side, row.get(side).path("completion").asString("")); }
-        }
-        return new ReportPage.Answers(row.path("prompt").asString(""), given);
     }
 }

@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.UrlKeys;
@@ -29,7 +29,7 @@ public record CommandHeading(String line) {
         Map<String, String> others = other.flags();
         Set<String> names = new TreeSet<>(own.keySet());
         names.addAll(others.keySet());
-        names.removeIf(name -> FormerStage.same(own.getOrDefault(name, ""), others.getOrDefault(name, "")));
+        names.removeIf(name -> PipelineStage.same(own.getOrDefault(name, ""), others.getOrDefault(name, "")));
         return names;
     }
 

@@ -1,6 +1,8 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
@@ -10,8 +12,8 @@ import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.CheckName;
 
 /** Combines the verdicts of a pipeline's stages. The last training compares its model with the pipeline's first one. */
-final class PipelineVerdict {
-    static final String BASELINE = "verdict_first_model";
+public final class PipelineVerdict {
+    public static final String BASELINE = "verdict_first_model";
 
     /** The findings of a training that count until a comparison of the last model with the first clears them. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
@@ -24,7 +26,7 @@ final class PipelineVerdict {
     }
 
     /** The model from which a chain of trainings began, if this stage ends the chain or can become the result. */
-    static Optional<String> firstModel(PipelineStage stage, PipelinePlan plan) {
+    public static Optional<String> firstModel(PipelineStage stage, PipelinePlan plan) {
         List<PipelineStage> stages = plan.stages();
         List<PipelineStage> earlier = earlier(stage, stages);
         boolean last = plan.results().contains(stage.name())
@@ -33,7 +35,7 @@ final class PipelineVerdict {
     }
 
     /** The trainings whose policy a stage continues, the latest first. */
-    static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
+    public static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
         if (stage.kind().makes() != Stage.Makes.POLICY) { return List.of(); }
         List<String> model = stage.values(List.of("model")).toList();
         return stages.stream()

@@ -1,4 +1,4 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.Checks;
@@ -33,14 +33,14 @@ public record PipelineSettings(
     }
 
     /** Whether no finished training may be replaced. */
-    boolean keepsWork() { return resume && !overwrite; }
+    public boolean keepsWork() { return resume && !overwrite; }
 
-    enum Part {
+    public enum Part {
         STAYS, RUNS_IF_NEEDED, RUNS_ANEW
     }
 
     /** @param order names of all stages */
-    Part part(String stage, List<String> order) {
+    public Part part(String stage, List<String> order) {
         if (skip.contains(stage) || only.isPresent() && !only.get().equals(stage)
                 || from.isPresent() && order.indexOf(stage) < order.indexOf(from.get())) {
             return Part.STAYS;

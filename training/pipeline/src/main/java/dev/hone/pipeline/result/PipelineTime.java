@@ -1,10 +1,10 @@
-package dev.hone.pipeline;
+package dev.hone.pipeline.result;
 
 import module java.base;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
-import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.TimeAccount.Part;
+import dev.hone.train.report.TimeAccount;
 
 /** The seconds of a pipeline by part, for each stage and in all. */
 record PipelineTime(Map<String, Map<String, Double>> stages, Map<String, Double> total) {
