@@ -79,11 +79,17 @@ public record Commands(List<Command> all) {
     public String help(String name, int width) { return help(name, width, Map.of()); }
 
     private String help(String name, int width, Map<String, List<String>> selection) {
+        Optional<String> ofStage = stages().stream()
+                .filter(stage -> stage.name().equals(name) && find(name).flatMap(Command::stage).isEmpty()).findFirst()
+                .map(stage -> "The stage " + name + " of hone rlhf and hone pipeline takes these keys as --" + name
+                        + ".key:\n\n" + Descriptions.help(width, stage.reader(), Map.of(), List.of()));
+        if (find(name).isEmpty() && ofStage.isPresent()) { return ofStage.get(); }
         Command command = require(name);
         Manual manual = command.manual();
         return "hone " + name + ": " + manual.summary() + "\n\n" + (manual.experimental() ? EXPERIMENTAL : "")
                 + manual.purpose().strip() + "\n\nUsage: hone " + name + " " + manual.usage() + "\n\nExamples:\n"
                 + manual.examples().stream().map(example -> "  " + example + "\n").collect(Collectors.joining()) + "\n"
-                + Descriptions.help(width, command.reader(), selection, command.choosableKeys());
+                + Descriptions.help(width, command.reader(), selection, command.choosableKeys())
+                + ofStage.map("\n"::concat).orElse("");
     }
 }

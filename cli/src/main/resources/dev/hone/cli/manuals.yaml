@@ -45,8 +45,8 @@ help:
     Downloads are cached in HF_HOME, where other tools find them too.
 
     Results go to standard output, all other messages to standard error. Exit codes: 0 success, 1 a failure
-    inside Hone, 2 a mistake in the command, its settings or its files, 3 a run that exceeded kl_limit, 130
-    stopped with Ctrl-C.
+    inside Hone, 2 a mistake in the command, its settings or its files, 3 a run that exceeded kl_limit, 5 a run
+    that waits for ratings, 130 stopped with Ctrl-C.
 
     Environment variables: HONE_JAVA_HOME (JDK), HONE_HEAP (Java heap, such as 4g), HONE_JAVA_OPTS (other JVM
     options), HONE_BUILD_OPTS (Maven options of the build, such as -Pcuda), HONE_DEBUG=1 (stack traces of all
@@ -242,7 +242,8 @@ rlhf:
     If the preferences have safety labels, a cost model learns them, and ppo-lag limits the cost of the policy's answers.
 
     The settings of each stage are chosen as by hone train, and written into DIR/pipeline.yaml, which you can edit.
-    --key value sets a key in all stages, --STAGE.key value in one. docs/rlhf.md has the details.
+    --key value sets a key in all stages, --STAGE.key value in one; hone help STAGE lists the keys.
+    --system_prompt TEXT gives the model your instructions in all stages. docs/rlhf.md has the details.
   examples:
     - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf
     - hone rlhf --model models/base --prompts prompts.txt --rater people --rounds 2 --out runs/rlhf
@@ -298,6 +299,9 @@ compare:
     Reads the results of hone evaluate for the same questions and prints a table with 95 % intervals. The rating is
     that of Bradley and Terry: on each question, the answer with the higher reward wins. An evaluation with
     --before counts as two models.
+
+    This command runs no model. In hone annotate --before, people compare two models. The stage compare chooses the
+    result of hone rlhf.
   examples:
     - hone compare --runs runs/eval-base,runs/eval-sft,runs/eval-dpo --page comparison.html
 
@@ -310,6 +314,7 @@ ratings:
     95 % intervals stay valid however often you look. Versions that did not serve at the same time get a warning.
     docs/ratings.md shows how a service divides its requests between two versions.
     For the folder of a blind comparison, it prints wins, ties, losses and an interval.
+    The flag --ratings of hone rlhf is unrelated: it limits the number of rated answers.
   examples:
     - hone ratings feedback
 

@@ -13,6 +13,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.hub.GgufExport;
 import dev.hone.model.hub.OnnxExport;
 import dev.hone.rollout.ModelText;
+import dev.hone.tensor.Engine;
 import dev.hone.train.verdict.ExportCheck;
 import dev.hone.train.verdict.NoVerdictException;
 
@@ -45,7 +46,9 @@ public final class ExportCommand extends Command {
             @Setting(value = ""
                     + CHECK_ROWS, doc = "Compare a GGUF file with the model on at most this many held-out rows of"
                             + " its run; 0 skips the comparison.")
-            int checkRows) {
+            int checkRows,
+            @Setting(value = "0", min = 0, doc = "CPU threads per operation; 0 = the number of physical cores.")
+            int threads) {
         Settings {
             boolean gguf = type != Type.ONNX;
             String unset = "no value with type onnx, because it is a setting of GGUF files";
@@ -61,6 +64,7 @@ public final class ExportCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         HubConfig.requireFolder(settings.model());
+        if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         return settings.type() == Type.ONNX ? onnx(settings, terminal) : gguf(settings, terminal);
     }
 
