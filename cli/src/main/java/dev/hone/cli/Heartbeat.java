@@ -23,6 +23,7 @@ public final class Heartbeat implements AutoCloseable {
     private final long begun;
     private final Duration silence;
     private final Activity activity = Activity.ofThisThread();
+    private volatile Supplier<Optional<String>> progress = Optional::empty;
     private long printed;
     private boolean inLine;
     private boolean shown;
@@ -74,6 +75,11 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
+    /** Shows a line of progress instead of the activity, whenever there is one. A terminal shows it all the time. */
+    public static void show(Terminal terminal, Supplier<Optional<String>> progress) {
+        if (terminal.err() instanceof Watched watched) { watched.heartbeat.progress = progress; }
+    }
+
     private static final class Watched extends PrintStream {
         private final Heartbeat heartbeat;
 
@@ -122,9 +128,11 @@ public final class Heartbeat implements AutoCloseable {
     /** Prints the text if the command has been silent for too long. */
     synchronized void look() {
         long now = nanoTime.getAsLong();
-        if (closed || paused || now - printed < silence.toNanos() || inLine && !inPlace) { return; }
+        Optional<String> line = progress.get();
+        boolean due = now - printed >= silence.toNanos() || inPlace && !inLine && line.isPresent();
+        if (closed || paused || !due || inLine && !inPlace) { return; }
         String seconds = Duration.ofNanos(now - begun).toSeconds() + " s";
-        String text = activity.text().orElse("still working") + ", " + seconds;
+        String text = line.orElseGet(() -> activity.text().orElse("still working") + ", " + seconds);
         if (inPlace) {
             plain.err().print(SAVE_CURSOR + (inLine ? " (" + seconds + ")" : text) + CLEAR_REST + RESTORE_CURSOR);
             plain.err().flush();

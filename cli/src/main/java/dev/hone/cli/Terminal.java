@@ -97,7 +97,7 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
     public void note(String line) { err.println(withoutControls(line)); }
 
     /** Keeps line breaks and tabs. */
-    static String withoutControls(String text) { return CONTROLS.matcher(text).replaceAll(""); }
+    public static String withoutControls(String text) { return CONTROLS.matcher(text).replaceAll(""); }
 
     /** Handles Ctrl-C from now on: a training run ends after its current step. */
     public Interrupts listen() {

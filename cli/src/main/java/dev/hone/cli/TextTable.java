@@ -1,12 +1,12 @@
 package dev.hone.cli;
 
 import module java.base;
-import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.lang.UCharacter.EastAsianWidth;
+import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.lang.UProperty;
 
 /** Lays out a table for a terminal. A cell takes one line and loses its control characters. */
-final class TextTable {
+public final class TextTable {
     private static final String GAP = "  ";
     private static final String CUT = "…";
     /** A column of texts keeps this width, even if the table then exceeds the line. */
@@ -27,7 +27,7 @@ final class TextTable {
      * @param isText whether a column is aligned left and may be cut
      * @param lineWidth the widest columns of texts are cut until the table fits it
      */
-    static List<String> lines(List<Map<String, String>> rows, Predicate<String> isText, int lineWidth) {
+    public static List<String> lines(List<Map<String, String>> rows, Predicate<String> isText, int lineWidth) {
         if (rows.isEmpty()) { return List.of(); }
         List<String> columns = rows.stream().limit(1).flatMap(row -> row.keySet().stream()).toList();
         List<List<String>> cells = Stream

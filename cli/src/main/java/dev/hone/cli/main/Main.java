@@ -50,7 +50,7 @@ import dev.hone.train.task.DataCheck;
 
 /**
  * The {@code hone} program: finds the command, reads its settings, runs it and reports errors. Exit codes: 0 success, 1
- * an error in Hone, 2 a mistake of the user, 130 after Ctrl-C.
+ * an error in Hone, 2 a mistake of the user, 5 waiting for ratings, 130 after Ctrl-C.
  */
 public final class Main {
     /** To add a command, add a class and an entry here. */

@@ -17,8 +17,8 @@ public final class PipelineCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         PipelineSettings settings = call.get(PipelineSettings.class);
-        return new PipelineOutput(terminal).run(settings,
+        return PipelineOutput.run(settings,
                 new PipelinePlan(settings.file(), call.commands().stages(), StageFlags.parse(call.words(), reader())),
-                call.words());
+                call.words(), terminal);
     }
 }

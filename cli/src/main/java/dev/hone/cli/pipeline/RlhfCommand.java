@@ -3,6 +3,7 @@ package dev.hone.cli.pipeline;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.rlhf.Rlhf;
@@ -22,26 +23,30 @@ public final class RlhfCommand extends Command {
     /** The file keeps the names of models on the hub, which the call's settings no longer have. */
     @Override public int run(Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
-        Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), StageFlags.parse(words, reader()),
-                call.commands().stages(), terminal::note);
-        RlhfSettings settings = call.get(RlhfSettings.class);
-        PipelineOutput output = new PipelineOutput(terminal);
-        return output.inFirstProcess(settings.out(), words, cluster -> {
+        Config named = reader().parse(arguments(words), bare(words));
+        RlhfSettings settings = named.get(RlhfSettings.class);
+        PipelineOutput output = new PipelineOutput(terminal, settings.out(), call.words(),
+                settings.verbose() || settings.writeOnly());
+        Rlhf rlhf = new Rlhf(named, StageFlags.parse(words, reader()), call.commands().stages(), output.notes());
+        return output.inFirstProcess(cluster -> {
             rlhf.on(cluster).write();
-            return settings.writeOnly() ? 0 : runRounds(rlhf, settings.out(), output);
+            return settings.writeOnly() ? 0 : output.run(stop -> {
+                PipelineRun run = rlhf.run(output, stop);
+                while (run.waiting().isPresent() && RatingPage.collect(settings.out(), terminal)) {
+                    run = rlhf.run(output, stop);
+                }
+                return run;
+            }, RlhfCommand::nextCommands);
         });
     }
 
-    /** Continues the pipeline each time that people have rated its answers on the page. */
-    private static int runRounds(Rlhf rlhf, Path out, PipelineOutput output) {
-        AtomicBoolean waits = new AtomicBoolean();
-        while (true) {
-            int code = output.run(stop -> {
-                PipelineRun run = rlhf.run(output, stop);
-                waits.set(run.waiting().isPresent() && !stop.getAsBoolean());
-                return run;
-            });
-            if (!waits.get() || !RatingPage.collect(out, output.terminal())) { return code; }
-        }
+    private static Map<String, List<String>> nextCommands(PipelineRun run) {
+        String model = run.model().toString();
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        commands.put("chat", List.of("chat", "--model", model));
+        run.rewardModel().ifPresent(scorer -> commands.put("serve",
+                List.of("serve", "--model", model, "--reward_model", scorer, "--best_of", "6")));
+        commands.put("export", List.of("export", "--model", model, "--out", model + ".gguf"));
+        return commands;
     }
 }

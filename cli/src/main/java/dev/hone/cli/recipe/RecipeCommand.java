@@ -84,7 +84,7 @@ public final class RecipeCommand extends Command {
         if (settings.plan().isPresent()) { return plan(plan, settings.plan().get(), terminal); }
         plan.requireColumns(stages);
         requireRoom(plan, settings.size(), terminal);
-        return new PipelineOutput(terminal).run(stages, plan, call.words());
+        return PipelineOutput.run(stages, plan, call.words(), terminal);
     }
 
     private static int list(Terminal terminal) {

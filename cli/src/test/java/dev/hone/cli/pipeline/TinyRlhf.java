@@ -12,7 +12,8 @@ record TinyRlhf(Path base, Path pairs) {
     static final List<String> TRAININGS = List.of("sft", "reward", "grpo");
     private static final String FLAGS = "--chat_template none --dtype fp32 --tensorboard false --max_steps 4"
             + " --per_device_train_batch_size 8 --num_generations 4 --max_completion_length 4 --gate_accuracy 1e-9"
-            + " --fail_if_length_suffices false --lr_scheduler_type constant --rehearsal_rows 0 --comparisons 12";
+            + " --fail_if_length_suffices false --lr_scheduler_type constant --rehearsal_rows 0 --comparisons 12"
+            + " --verbose true";
 
     static TinyRlhf in(Path folder) throws IOException {
         return new TinyRlhf(copy(Cli.MODEL, folder.resolve("base")), Files.write(folder.resolve("pairs.jsonl"),

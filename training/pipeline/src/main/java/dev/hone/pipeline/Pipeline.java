@@ -35,6 +35,7 @@ import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
@@ -61,10 +62,14 @@ public final class Pipeline {
     private final double checkedSeconds;
     private final List<StageDecision> decisions;
     private final PipelineBudget budget;
+    private final PipelineProgress progress;
     private Optional<Cluster> cluster = Optional.empty();
 
     /** Follows the stages. */
     public interface Listener {
+        /** Called after all checks, before the first stage. */
+        default void starts(PipelineProgress progress) {}
+
         /**
          * @param title number and name of the stage
          * @param how further information; often empty
@@ -73,6 +78,8 @@ public final class Pipeline {
         PrintStream begins(PipelineStage stage, String title, String how);
 
         default void ended(StageResult result) {}
+
+        default void failed(PipelineStage stage, Throwable failure) {}
 
         /** These receive the notices and the metrics of the stages in this process. */
         default List<RunListener> ofStages() { return List.of(); }
@@ -95,6 +102,7 @@ public final class Pipeline {
         this.decisions = StageDecision.all(settings, plan, state);
         this.budget = new PipelineBudget(plan,
                 decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).toList());
+        this.progress = new PipelineProgress(plan.out(), decisions, () -> (System.nanoTime() - begun) / 1e9);
         requireStages();
         plan.requireData(laterStages(), stage -> stage.kind().requireData(plan.provisional(stage)));
         this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
@@ -171,6 +179,7 @@ public final class Pipeline {
             }
             fit().require();
             JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
+            listener.starts(progress);
             PipelineRun run = passAll(listener, stop);
             budget.overrun().ifPresent(warning -> warning.sendTo(notes));
             return finish.apply(run);
@@ -201,25 +210,33 @@ public final class Pipeline {
             PipelineStage stage = decision.stage();
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
             try {
-                StageResult result = pass(isOutdated(decision, run) ? anew(stage) : decision, listener, stop);
-                run.add(result);
-                budget.spend(result.spent());
-                listener.ended(result);
-                if (result.state() == State.STOPPED) { return run.stopIn(stage); }
+                record(isOutdated(decision, run) ? anew(stage) : decision, run, listener, stop);
+                if (run.stopped().isPresent()) { return run; }
             } catch (ModelException | GateException failure) {
                 boolean ofTest = stage.kind().makes() == Stage.Makes.NOTHING
                         || !stage.makesModel() && failure instanceof GateException;
                 if (!ofTest || run.origin().isEmpty()) { throw failure; }
-                compareBefore(stage).map(comparison -> pass(anew(comparison), listener, stop)).ifPresent(result -> {
-                    run.add(result);
-                    listener.ended(result);
-                    if (result.state() == State.STOPPED) { run.stopIn(result.stage()); }
-                });
+                compareBefore(stage).ifPresent(comparison -> record(anew(comparison), run, listener, stop));
                 return run.endEarly("the pipeline ends in the stage " + stage.name() + ": "
                         + Hub.withNames(String.valueOf(failure.getMessage())));
             }
         }
         return run;
+    }
+
+    private void record(StageDecision decision, PipelineRun run, Listener listener, BooleanSupplier stop) {
+        StageResult result;
+        try {
+            result = pass(decision, listener, stop);
+        } catch (RuntimeException | Error failure) {
+            progress.end("failed");
+            listener.failed(decision.stage(), failure);
+            throw failure;
+        }
+        run.add(result);
+        budget.spend(result.spent());
+        progress.end(result.state().halts() ? result.state().toString() : "done");
+        listener.ended(result);
     }
 
     /** A comparison also reads the verdicts of its candidates. Repeating it costs no new answers or ratings. */
@@ -248,7 +265,7 @@ public final class Pipeline {
         Optional<Entry> before = state.find(stage);
         String title = "[" + (plan.names().indexOf(stage.name()) + 1) + "/" + plan.stages().size() + "] " + stage.name()
                 + (stage.name().equals(stage.kind().name()) ? "" : " (" + stage.kind().name() + ")");
-        PrintStream progress = listener.begins(stage, title, decision.describe());
+        PrintStream log = listener.begins(stage, title, decision.describe());
         if (!decision.runs()) {
             boolean kept = decision.action() == Action.KEEP;
             if (kept && !before.equals(Optional.of(entry))) { state.end(stage, entry); }
@@ -258,6 +275,7 @@ public final class Pipeline {
         double seconds = before.filter(last -> decision.resumes() || !(stage.kind() instanceof TrainingStage)
                 && !last.done() && last.digest().equals(entry.digest())).map(Entry::seconds).orElse(0.0);
         state.begin(stage, entry.after(seconds, Stage.Outcome.UNFINISHED));
+        progress.begin(stage.name());
         long begun = System.nanoTime();
         Map<String, Object> added = new LinkedHashMap<>(Map.of(decision.resumes() ? "resume" : "overwrite", true));
         if (stage.values(List.of(PipelineVerdict.BASELINE)).findAny().isEmpty()) {
@@ -271,15 +289,17 @@ public final class Pipeline {
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
-        TrainingJob.RunContext context = new TrainingJob.RunContext(words, progress, stop, Collective.ALONE,
-                config.origins(), listener.ofStages(), List.of());
+        TrainingJob.RunContext context = new TrainingJob.RunContext(words, log, stop, Collective.ALONE, config.origins(),
+                Stream.concat(listener.ofStages().stream(), Stream.of(progress)).toList(), List.of());
         Stage.Outcome outcome = StageLaunch.isNeeded(plan, stage, cluster)
                 ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))
                 : perform(stage, config, context);
         seconds += (System.nanoTime() - begun) / 1e9;
         if (stage.lacksCheck()) { outcome = new Stage.Outcome(false, outcome.numbers()); }
         state.end(stage, entry.after(seconds, outcome));
-        return new StageResult(stage, outcome.finished() ? State.RAN : State.STOPPED, seconds, outcome.numbers());
+        if (outcome.finished()) { return new StageResult(stage, State.RAN, seconds, outcome.numbers()); }
+        boolean waits = !stage.makesModel() && !stop.getAsBoolean() && RatingFolder.waiting(plan.out()).isPresent();
+        return new StageResult(stage, waits ? State.WAITING : State.STOPPED, seconds, outcome.numbers());
     }
 
     /** A run with a KL limit returns to a checkpoint, so the clock must not choose its checkpoints. */

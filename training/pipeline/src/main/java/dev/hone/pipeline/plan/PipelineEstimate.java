@@ -14,6 +14,11 @@ import dev.hone.train.memory.MemoryNeed;
  */
 public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<String> faults,
         Optional<Notice> overrun) {
+    /** The code of information that the short output of {@code hone rlhf} also has. */
+    public static final String SUMMARY = "summary";
+
+    public static Notice summary(String text) { return new Notice(Notice.Level.INFO, SUMMARY, text); }
+
     public enum Resource {
         GPU_MEMORY("GPU memory"), MAIN_MEMORY("main memory"), DISK("disk space");
 
@@ -82,15 +87,21 @@ public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<S
         List<Notice> lines = new ArrayList<>();
         stages.forEach(stage -> stage.named(RunEstimate::lines).forEach(lines::add));
         if (!faults.isEmpty() || stages.isEmpty()) { return lines; }
-        lines.add(Notice.info("plan: the whole pipeline takes "
+        lines.add(summary("plan: the whole pipeline takes "
                 + (stages.stream().allMatch(stage -> stage.seconds().isPresent()) ? "about " : "more than ")
                 + RunEstimate.text(stages.stream().mapToDouble(stage -> stage.seconds().orElse(0)).sum())
                 + stages.stream().map(stage -> stage.name() + " " + time(stage))
                         .collect(Collectors.joining(", ", " (", ")"))));
-        lines.add(Notice.info(used().map(resource -> StageNeed.size(bytes(resource)) + " of " + resource.label)
+        lines.add(summary(used().map(resource -> StageNeed.size(bytes(resource)) + " of " + resource.label)
                 .collect(Collectors.joining(", ", "plan: the whole pipeline uses up to ", ""))));
         overrun.ifPresent(lines::add);
         return lines;
+    }
+
+    /** The seconds of the stages that have a time. */
+    public Map<String, Double> seconds() {
+        return stages.stream().filter(stage -> stage.seconds().isPresent())
+                .collect(Collectors.toMap(StageNeed::name, stage -> stage.seconds().getAsDouble()));
     }
 
     /** The expected requests of the trainings to their judges. */

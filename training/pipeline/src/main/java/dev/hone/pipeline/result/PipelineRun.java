@@ -2,6 +2,7 @@ package dev.hone.pipeline.result;
 
 import module java.base;
 import dev.hone.eval.GateException;
+import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
@@ -31,7 +32,10 @@ public final class PipelineRun {
         this.planning = planning;
     }
 
-    public void add(StageResult result) { results.add(result); }
+    public void add(StageResult result) {
+        results.add(result);
+        if (result.state().halts()) { stopIn(result.stage()); }
+    }
 
     public PipelineRun stopIn(PipelineStage stage) {
         stopped = Optional.of(stage);
@@ -49,14 +53,20 @@ public final class PipelineRun {
 
     /** Why the run has stopped, if it waits for people's ratings. */
     public Optional<String> waiting() {
-        return stopped.filter(stage -> !stage.makesModel()).flatMap(stage -> RatingFolder.waiting(out())
-                .map(folder -> "the stage " + stage.name() + " waits for the ratings of " + folder.open() + " prompts: "
-                        + Results.commandLine(folder.command())));
+        return results.stream().filter(each -> each.state() == StageResult.State.WAITING).findFirst()
+                .flatMap(_ -> RatingFolder.waiting(out())).map(folder -> "the answers on " + folder.open()
+                        + " screens need ratings: " + Results.commandLine(folder.command()));
     }
 
     public Path out() { return plan.out(); }
 
     public Path model() { return out().resolve(PipelinePlan.MODEL); }
+
+    /** The reward model of the last training that has used one. */
+    public Optional<String> rewardModel() {
+        return stages().reversed().stream().filter(PipelineStage::makesModel)
+                .flatMap(stage -> stage.values(List.of("reward_model"))).findFirst().map(Hub::named);
+    }
 
     public Path report() { return out().resolve("pipeline.html"); }
 
@@ -107,6 +117,8 @@ public final class PipelineRun {
         new PipelineReport(this).page(verdict, out(), stages()).write(report());
         return this;
     }
+
+    public boolean isComplete() { return obstacle.isEmpty(); }
 
     /** @throws GateException if the pipeline has ended early */
     public PipelineRun requireComplete() {

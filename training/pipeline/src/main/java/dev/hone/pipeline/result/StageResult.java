@@ -13,7 +13,9 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
     private static final int NUMBERS = 3;
 
     public enum State {
-        RAN, STOPPED, ALREADY_DONE, SKIPPED;
+        RAN, STOPPED, WAITING, ALREADY_DONE, SKIPPED;
+
+        public boolean halts() { return this == STOPPED || this == WAITING; }
 
         @Override public String toString() { return name().toLowerCase(Locale.ROOT).replace('_', ' '); }
     }
@@ -21,6 +23,15 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
     /** The seconds that count for a budget. Only the manifest of a training has those of a killed process. */
     public double spent() {
         return state == State.SKIPPED ? 0 : Math.max(seconds, TimeAccount.total(TimeAccount.read(stage.folder())));
+    }
+
+    /** The time and the main figure, in the user's words. */
+    public String summary() {
+        if (state != State.RAN) { return state == State.WAITING ? "waits for ratings" : state.toString(); }
+        return "done in " + clock(seconds) + Stream.of("eval_reward", "eval_accuracy", "accuracy", "eval_loss")
+                .filter(numbers::containsKey).findFirst().map(name -> String.format(Locale.ROOT, ", held-out %s %.2f",
+                        name.replace("eval_", ""), numbers.get(name)))
+                .orElse("");
     }
 
     Map<String, String> row() {

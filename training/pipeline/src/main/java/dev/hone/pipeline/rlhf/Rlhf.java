@@ -17,6 +17,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.Pipeline;
+import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.CommandHeading;
 import dev.hone.pipeline.plan.Overrides;
@@ -113,7 +114,7 @@ public final class Rlhf {
     /** The arguments that determine the pipeline. They are the first line of its file. */
     private List<String> words(Method with) {
         Map<String, Object> values = ConfigWriter.toMap(named.with(Map.of("method", with)).get(RlhfSettings.class));
-        values.keySet().removeAll(List.of("resume", "overwrite", "write_only"));
+        values.keySet().removeAll(RlhfSettings.OF_CALL);
         values.values().removeAll(List.of("", false, List.of(), Map.of()));
         return Stream.of(List.of("rlhf"), TrainingChoice.flags(values), overrides.words()).flatMap(List::stream)
                 .toList();
@@ -213,8 +214,8 @@ public final class Rlhf {
     /** Reports the choices and the plan. A pipeline that is only written may be meant for another machine. */
     private RlhfDraft fittingDraft(RlhfDraft.Writer writer) {
         RlhfDraft draft = writer.on(site());
-        draft.notices().forEach(notice -> notice.sendTo(notes));
         draft.estimate().notices().forEach(notice -> notice.sendTo(notes));
+        draft.notices().forEach(notice -> notice.sendTo(notes));
         if (settings.writeOnly()) {
             writer.fit(draft).problem().ifPresent(problem -> Notice.warning("memory", problem).sendTo(notes));
         } else {
@@ -239,6 +240,7 @@ public final class Rlhf {
             AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
         }
         draft.chosen().write(settings.out());
+        PipelineProgress.plan(settings.out(), draft.estimate().seconds());
         writeFile(draft.content().yaml()
                 .replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
         new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());

@@ -6,8 +6,10 @@ import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.plan.PipelinePlan;
+import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.rlhf.StageDraft.Model;
@@ -219,7 +221,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         rated(stage, "data", RatingStage.HELD_OUT, 1, round);
         rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
         costModel().ifPresent(model -> stage.costModel(model).rows("safety_data", StageRows.heldOut(StageRows.SAFETY)));
-        return stage.set("fail_if_length_suffices", true).complete();
+        return (named.rater().isEmpty()
+                ? stage.set("fail_if_length_suffices", true)
+                : stage.set("fail_if_doubtful", false)).complete();
     }
 
     private StageDraft policy(int round) {
@@ -253,15 +257,16 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                     .copy(List.of(REWARD, "reward_model", "reward_label", "reward_weights"), policy);
         } else {
             stage.set("rater", named.rater());
+            rewardModel(rounds()).filter(_ -> !named.rater().equals(Rater.PEOPLE))
+                    .ifPresent(model -> stage.rewardModel(model).set("best_of", 6));
         }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
         costModel().ifPresent(stage::costModel);
         if (!data.plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
         rated(stage.rows("preferences", StageRows.PAIRS), "preferences", Stage.ROWS, 1, rounds()).complete();
         if (!named.rater().isEmpty()) {
-            common.notes().accept(
-                    RatingBudget.plan(named, policy, stage, 1 + results().size(),
-                            data.rows().count(StageRows.PROMPTS)));
+            PipelineEstimate.summary(RatingBudget.plan(named, policy, stage, 1 + results().size(),
+                    data.rows().count(StageRows.PROMPTS))).sendTo(common.notes());
         }
         return stage;
     }
@@ -281,7 +286,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         Predicate<String> exists = other -> other.equals(GATE) ? hasGate() : data.rows().count(StageRows.PREFERRED) > 0;
         StageDraft stage = new StageDraft(name, kind, common, flags(common.overrides(), name, kind, exists, ownTemplate));
         if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
-        return UNCHECKED.contains(name) ? stage.set("verdict", false) : stage;
+        if (UNCHECKED.contains(name)) { return stage.set("verdict", false); }
+        return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set("verdict_deferred", true) : stage;
     }
 
     private static Stage training(String method) { return new TrainingStage(Objectives.find(method).orElseThrow()); }

@@ -1,7 +1,6 @@
 package dev.hone.train.report;
 
 import module java.base;
-
 import dev.hone.hub.Hub;
 
 /**
@@ -53,7 +52,8 @@ public final class ProgressLine implements RunListener, MetricSink {
      * @param out standard error or a replacement for it
      */
     public static ProgressLine standard(PrintStream out) {
-        return new ProgressLine(out, updatesInPlace(), 0, PAUSE_IN_LOG, System::nanoTime);
+        return new ProgressLine(out, !(out instanceof MessageStream) && updatesInPlace(), 0, PAUSE_IN_LOG,
+                System::nanoTime);
     }
 
     /** A stream on which a run prints only its steps and evaluations, and no messages. */

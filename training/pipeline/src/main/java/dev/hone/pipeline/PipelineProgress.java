@@ -1,0 +1,153 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.hone.pipeline.resume.StageDecision;
+import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.report.RunManifest;
+
+/** The state of each stage, and the remaining time of the whole job. The pages read it from {@code progress.json}. */
+public final class PipelineProgress implements RunListener {
+    private static final String FILE = "progress.json";
+    private static final double WRITE_SECONDS = 3;
+    /** The part of a stage's planned time that is expected after its last step, or if it is overdue. */
+    private static final double REST = 0.15;
+
+    private final Path out;
+    private final DoubleSupplier clock;
+    private final Map<String, Double> planned;
+    private final Map<String, Part> parts = new LinkedHashMap<>();
+    /** The measured and the planned seconds of the stages that this process has run from their start. */
+    private double measured;
+    private double foreseen;
+    private double written;
+    private Optional<Running> running = Optional.empty();
+
+    record Part(String name, String state, double share, double seconds) {}
+
+    /** @param planned seconds by stage */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    record Stored(List<Part> stages, Optional<Double> secondsLeft, Map<String, Double> planned) {}
+
+    /** @param share of the whole job, from 0 to 1 */
+    public record Position(String stage, long step, long steps, double share, Optional<Double> secondsLeft) {}
+
+    private final class Running {
+        final String name;
+        final double begun = clock.getAsDouble();
+        long steps;
+        long step;
+        long firstStep;
+        double firstTime;
+        double perStep;
+
+        Running(String name) { this.name = name; }
+
+        double seconds() { return clock.getAsDouble() - begun; }
+
+        double left() {
+            double whole = expected(name);
+            return perStep > 0
+                    ? perStep * (steps - step) + REST * Math.min(whole, perStep * steps)
+                    : Math.max(whole - seconds(), REST * whole);
+        }
+    }
+
+    /** @param clock in seconds */
+    PipelineProgress(Path out, List<StageDecision> decisions, DoubleSupplier clock) {
+        this.out = out;
+        this.clock = clock;
+        this.planned = read(out).planned;
+        for (StageDecision each : decisions) {
+            String state = each.runs() ? "pending" : each.action() == StageDecision.Action.KEEP ? "done" : "skipped";
+            parts.put(each.stage().name(),
+                    new Part(each.stage().name(), state, each.runs() ? 0 : 1, each.entry().seconds()));
+        }
+    }
+
+    /** Stores the planned seconds of these stages, because a resumed run does not plan again. */
+    public static void plan(Path out, Map<String, Double> seconds) {
+        Stored stored = read(out);
+        Map<String, Double> all = new TreeMap<>(stored.planned);
+        all.putAll(seconds);
+        RunFiles.replace(out.resolve(FILE), CheckpointJson.bytes(new Stored(stored.stages, stored.secondsLeft, all)));
+    }
+
+    private static Stored read(Path out) {
+        return CheckpointJson.readIfValid(out.resolve(FILE), Stored.class)
+                .filter(stored -> stored.planned != null && stored.stages != null)
+                .orElse(new Stored(List.of(), Optional.empty(), Map.of()));
+    }
+
+    synchronized void begin(String stage) {
+        running = Optional.of(new Running(stage));
+        write("running");
+    }
+
+    /** Ends the running stage, if there is one. */
+    synchronized void end(String state) {
+        running.filter(stage -> state.equals("done") && stage.firstStep == 1).ifPresent(stage -> {
+            measured += stage.seconds();
+            foreseen += planned.getOrDefault(stage.name, stage.seconds());
+        });
+        write(state);
+        running = Optional.empty();
+    }
+
+    @Override public synchronized void started(RunManifest run, long totalSteps) {
+        running.ifPresent(stage -> stage.steps = totalSteps);
+    }
+
+    @Override public synchronized void step(long step, Map<String, Double> values) {
+        running.ifPresent(stage -> {
+            if (stage.firstStep == 0) {
+                stage.firstStep = step;
+                stage.firstTime = stage.seconds();
+            }
+            stage.step = step;
+            stage.perStep = step > stage.firstStep ? (stage.seconds() - stage.firstTime) / (step - stage.firstStep) : 0;
+        });
+        if (clock.getAsDouble() - written > WRITE_SECONDS) { write("running"); }
+    }
+
+    /** The measured speed corrects the plan, but a short training says little about a long stage. */
+    private double expected(String stage) {
+        double seconds = planned.getOrDefault(stage, 0.0);
+        return foreseen == 0 ? seconds : seconds * (measured + REST * seconds) / (foreseen + REST * seconds);
+    }
+
+    /** Empty for a pipeline without a plan. */
+    private Optional<Double> secondsLeft() {
+        return Optional.of(parts.values().stream().filter(part -> part.state.equals("pending"))
+                .mapToDouble(part -> expected(part.name)).sum()
+                + running.filter(_ -> parts.values().stream().anyMatch(part -> part.state.equals("running")))
+                        .map(Running::left).orElse(0.0))
+                .filter(_ -> !planned.isEmpty());
+    }
+
+    /** Empty between two stages. */
+    public synchronized Optional<Position> position() {
+        return running.map(stage -> {
+            double spent = stage.seconds() + parts.values().stream().filter(part -> part.state.equals("done"))
+                    .mapToDouble(Part::seconds).sum();
+            return new Position(stage.name, stage.step, stage.steps, secondsLeft().map(left -> spent / (spent + left))
+                    .orElseGet(() -> parts.values().stream().mapToDouble(Part::share).average().orElse(0)),
+                    secondsLeft());
+        });
+    }
+
+    private void write(String state) {
+        running.ifPresent(stage -> parts.put(stage.name, new Part(stage.name, state,
+                state.equals("done") ? 1 : (double) stage.step / Math.max(1, stage.steps), stage.seconds())));
+        written = clock.getAsDouble();
+        try {
+            RunFiles.replace(out.resolve(FILE),
+                    CheckpointJson.bytes(new Stored(List.copyOf(parts.values()), secondsLeft(), planned)));
+        } catch (UncheckedIOException | CheckpointException full) {
+            // the stage reports a full disk, and can wait for space
+        }
+    }
+}
