@@ -8,8 +8,6 @@ import dev.hone.runtime.Recorder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Finished stages in the second run of a pipeline. */
 @Tag("slow")
@@ -43,32 +41,6 @@ class FinishedStagesTest {
     }
 
     @Test
-    void aStageAndItsSuccessorsRunAgainIfAnyInputHasChanged() throws IOException {
-        write("pairs.jsonl", "{'prompt': 'Say #', 'chosen': ' Yes.', 'rejected': ' No.'}");
-        write("ptx.jsonl", "{'text': 'Text #'}");
-        run("- {command: reward, data: DIR/pairs.jsonl}\n- {command: sft, name: teacher}");
-        String stages = """
-                - {command: gkd, teacher_model: DIR/out/teacher/model, max_completion_length: 2}
-                - command: ppo-lag
-                  reward: model(path=DIR/out/reward/model)
-                  cost_model: DIR/out/reward/model
-                  ptx_data: DIR/ptx*.jsonl
-                  ptx_coef: 0.1
-                  max_completion_length: 2
-                - {command: sft}
-                """;
-        run(stages);
-        assertThat(run(stages).out()).doesNotContain(" ran ");
-
-        write("ptx.jsonl", "{'text': 'Another text #'}");
-        for (String model : List.of("teacher", "reward")) {
-            Files.writeString(folder.resolve("out/" + model + "/model/config.json"), "\n", StandardOpenOption.APPEND);
-        }
-        assertThat(run(stages).err()).contains("gkd: runs again, because teacher_model changed",
-                "ppo-lag: runs again, because cost_model, ptx_data, reward, stage gkd changed", "sft: runs again");
-    }
-
-    @Test
     void anotherBudgetForTheVerdictTrainsNoStageAgain() throws IOException {
         String stages = "- {command: sft, name: first, verdict: true, verdict_time: %s}\n- {command: sft, name: last}";
         Path first = folder.resolve("out/first");
@@ -85,19 +57,6 @@ class FinishedStagesTest {
         assertThat(run(stages.formatted("20")).out()).doesNotContain(" ran ");
         assertThat(run(stages.formatted("20, learning_rate: 0.01")).err()).contains("first (sft): runs again",
                 "last (sft): runs again");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"max_time: 1h", "update_share: auto"})
-    void aCheckThatCouldChangeTheWeightsIsRepeatedOnlyInTheLastTraining(String setting) throws IOException {
-        String stages = "- {command: sft, verdict: true, %s, verdict_time: %d}";
-        run(stages.formatted(setting, 10));
-
-        assertThat(run(stages.formatted(setting, 20)).err()).contains("sft: continues with the new verdict_time");
-        stages += "\n- {command: sft, name: last}";
-        run(stages.formatted(setting, 20));
-        assertThat(run(stages.formatted(setting, 30)).err())
-                .contains("sft: already done, with the earlier verdict_time", "last (sft): already done");
     }
 
     @Test

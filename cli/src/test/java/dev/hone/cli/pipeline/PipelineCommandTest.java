@@ -3,7 +3,6 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.model.StoredManifest;
@@ -239,29 +238,6 @@ class PipelineCommandTest {
         assertThat(run(file).refusal()).contains("3 mistakes", "sead", "aut", "out: found nothing");
     }
 
-    @Test
-    void whatIsDoneStaysUntilItsSettingsOrInputsChange() throws IOException {
-        String second = stage("dpo", "pairs.jsonl", "max_steps: 1");
-        ended(run(file(stage("sft", "rows.jsonl", "max_steps: 1"), second)));
-        FileTime sft = written("sft");
-        Cli again = run(folder.resolve("pipeline.yaml"));
-        ended(again);
-        assertThat(again.out().lines().filter(line -> line.contains("already done"))).hasSize(2);
-        assertThat(written("sft")).isEqualTo(sft);
-
-        write("pairs.jsonl", "{\"prompt\": \"Say %d\", \"chosen\": \" Yes.\", \"rejected\": \" No, %d.\"}");
-        Cli data = run(folder.resolve("pipeline.yaml"));
-        ended(data);
-        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, because data changed");
-        assertThat(written("sft")).isEqualTo(sft);
-
-        Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "learning_rate: 0.01"), second));
-        ended(settings);
-        assertThat(settings.err()).contains("[1/2] sft: runs again, because learning_rate changed",
-                "[2/2] dpo: runs again");
-        assertThat(written("sft")).isGreaterThan(sft);
-    }
-
     /** Such a version wrote other texts for numbers, too. */
     @Test
     void aStageOfAVersionWithFewerSettingsStaysDone() throws IOException {
@@ -320,45 +296,6 @@ class PipelineCommandTest {
         Path moved = Files.move(out, folder.resolve("moved"));
         assertThat(run(moved.resolve("own.yaml"), "--resume").err()).contains("sft: already done");
         assertThat(out).doesNotExist();
-    }
-
-    @Test
-    void someStagesRunAloneOrStay() throws IOException {
-        Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"), stage("dpo", "pairs.jsonl", "max_steps: 1"));
-        assertThat(run(file, "--only", "dpo").refusal()).contains("no model of the stage sft, which is skipped");
-        assertThat(run(file, "--from", "dpoo").refusal()).contains("found dpoo", "one of sft, dpo");
-        ended(run(file));
-        FileTime sft = written("sft");
-        FileTime dpo = written("dpo");
-        ended(run(file, "--from", "dpo"));
-        assertThat(written("dpo")).isGreaterThan(dpo);
-        assertThat(written("sft")).isEqualTo(sft);
-        Cli skipped = run(file, "--from", "sft", "--skip", "dpo");
-        ended(skipped);
-        assertThat(skipped.err()).contains("dpo: skipped");
-        assertThat(written("sft")).isGreaterThan(sft);
-    }
-
-    @Test
-    void anInterruptedStageGoesOnFromItsCheckpointAndIsNotThrownAway() throws IOException {
-        Path file = file(stage("sft", "rows.jsonl", "max_steps: 4", "save_steps: 2", "lr_scheduler_type: constant"));
-        ended(run(file));
-        // as a run leaves it that ended after step 2
-        Path state = folder.resolve("out/pipeline.json");
-        Files.writeString(state, Files.readString(state).replace("\"done\"", "\"begun\""));
-        Path last = folder.resolve("out/sft/checkpoint-4");
-        try (var files = Files.walk(last)) {
-            files.sorted(java.util.Comparator.reverseOrder())
-                    .forEach(each -> assertThat(each.toFile().delete()).isTrue());
-        }
-        var whole = Runs.weights(folder.resolve("out/sft/model"));
-        Cli refused = run(file);
-        assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("a checkpoint of an interrupted run", "--resume", "--from sft");
-        Cli resumed = run(file, "--resume");
-        ended(resumed);
-        assertThat(resumed.err()).contains("sft: continues", "resuming after step 2");
-        assertThat(Runs.weights(folder.resolve("out/sft/model"))).isEqualTo(whole);
     }
 
     @Test

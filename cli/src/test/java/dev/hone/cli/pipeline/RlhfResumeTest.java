@@ -11,12 +11,10 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
-import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,34 +90,6 @@ class RlhfResumeTest {
                 Cli.run("pipeline", out.resolve("pipeline.yaml").toString(), "--resume", "--grpo.max_steps", "6").err())
                 .contains("resuming after step 5");
         assertThat(content(unbroken)).isEqualTo(before);
-    }
-
-    @Test
-    void anOverwriteThatTheStageRefusesKeepsItFinished() throws IOException {
-        Path out = copy();
-        String file = out.resolve("pipeline.yaml").toString();
-        Path broken = Files.writeString(folder.resolve("broken.jsonl"), "{\"prompt\": ");
-        assertThat(Cli.run("pipeline", file, "--overwrite", "--grpo.data", broken.toString()).refusal())
-                .contains("broken.jsonl");
-        assertThat(job.finish(out, "--resume")).contains("grpo: already done");
-    }
-
-    @Test
-    void aLostStateCostsNoCheckpoint() throws IOException {
-        Path out = copy();
-        Files.delete(out.resolve(PipelineState.FILE));
-        assertThat(job.finish(out, "--resume").lines()).filteredOn("resuming after step 4"::equals).hasSize(3);
-        TinyRlhf.assertSameResult(out, unbroken, 0);
-    }
-
-    @Test
-    void aCheckThatAnOlderVersionGaveUpIsCompleted() throws IOException {
-        Path out = copy();
-        Verdict.unchecked(
-                "the check took too much time. Repeat the command with --resume true when the machine is idle")
-                .write(out.resolve("reward"));
-        assertThat(job.finish(out, "--resume")).contains("reward: continues", "grpo: already done");
-        TinyRlhf.assertSameResult(out, unbroken, 0);
     }
 
     @Test

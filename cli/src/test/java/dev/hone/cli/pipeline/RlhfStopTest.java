@@ -38,7 +38,7 @@ class RlhfStopTest {
 
     private record Stop(String stage, String phase, String signal) {}
 
-    /** Runs the command, and sends itself a signal in a phase of a stage. If it misses the phase, it does so later. */
+    /** Runs the command, and sends itself a signal in a phase of a stage. */
     public static final class Stopping {
         private static volatile String stage = PLANNING;
 
@@ -47,7 +47,7 @@ class RlhfStopTest {
                     "read line && kill -s " + args[2] + " " + ProcessHandle.current().pid()).start();
             Activity activity = Activity.ofThisThread();
             Thread.ofPlatform().daemon().start(() -> {
-                while (STAGES.indexOf(stage) <= STAGES.indexOf(args[0])) {
+                while (true) {
                     synchronized (activity) { // the command cannot leave its phase before the signal is sent
                         if (stage.equals(args[0]) && activity.text().orElse("").startsWith(args[1])) {
                             System.out.println("signal in the phase");
@@ -57,7 +57,6 @@ class RlhfStopTest {
                     }
                     LockSupport.parkNanos(200_000);
                 }
-                send(kill);
             });
             PrintStream err = new PrintStream(System.err, true) {
                 @Override
@@ -105,10 +104,8 @@ class RlhfStopTest {
             words.addAll(job.words(out, flags));
             try (HoneProcess hone = HoneProcess.start(List.of(), Stopping.class, folder.resolve("log"), words)) {
                 int code = hone.exitCode();
-                boolean inPhase = hone.log().contains("signal in the phase");
-                System.out.println(stop + (inPhase ? "" : " came late"));
-                int signalled = stop.signal().equals("TERM") ? 143 : 137;
-                assertThat(code).as(hone.log()).isIn(signalled, inPhase ? signalled : 0);
+                assertThat(hone.log()).as("%s", stop).contains("signal in the phase");
+                assertThat(code).as(hone.log()).isEqualTo(stop.signal().equals("TERM") ? 143 : 137);
                 assertThat(hone.log()).contains(expected);
             }
             if (Files.exists(out)) { out = Files.move(out, newPlace()); }

@@ -17,13 +17,22 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
-/**
- * Trains a policy or a reward model.
- *
- * @param rewards the functions of a Java program
- */
-public record TrainingStage(Objectives.Entry method, List<NamedReward> rewards) implements Stage {
+/** Trains a policy or a reward model. */
+public class TrainingStage implements Stage {
+    private final Objectives.Entry method;
+    private final List<NamedReward> rewards;
+
     public TrainingStage(Objectives.Entry method) { this(method, List.of()); }
+
+    /** @param rewards the functions of a Java program */
+    public TrainingStage(Objectives.Entry method, List<NamedReward> rewards) {
+        this.method = method;
+        this.rewards = rewards;
+    }
+
+    public Objectives.Entry method() { return method; }
+
+    public List<NamedReward> rewards() { return rewards; }
 
     @Override public String identity() {
         return rewards.stream().map(each -> " " + each.name() + ":" + each.weight()).reduce(name(), String::concat);
