@@ -63,8 +63,7 @@ final class RunStart {
 
     /** @throws dev.hone.config.ConfigException if a metric is set to select the best checkpoint, but the run has no evaluation */
     static void requireEvaluation(JobSettings settings, boolean evaluators) {
-        boolean evaluates = settings.run().evaluates()
-                && (evaluators || settings.data().evalSplit() > 0 || !settings.data().evalData().isEmpty());
+        boolean evaluates = UnusedSettings.evaluates(settings, evaluators);
         settings.run().metricForBestModel().filter(metric -> !metric.endsWith("loss")) // the default of other tools
                 .ifPresent(metric -> new Checks().require(evaluates, "metric_for_best_model", metric,
                         "no value without an evaluation",
