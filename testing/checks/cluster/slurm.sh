@@ -75,9 +75,9 @@ munged -F -f --socket="$PWD/munge.socket" --key-file="$PWD/munge.key" --pid-file
 daemons=($!)
 trap stop_slurm EXIT
 await 0.2 test -S munge.socket
-slurmctld -D >slurmctld.log 2>&1 &
+slurmctld-wlm -D >slurmctld.log 2>&1 &
 daemons+=($!)
-slurmd -D -N localhost -d "$(command -v slurmstepd)" >slurmd.log 2>&1 &
+slurmd-wlm -D -N localhost -d "$(command -v slurmstepd-wlm)" >slurmd.log 2>&1 &
 daemons+=($!)
 sinfo --version
 
