@@ -5,6 +5,7 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -14,7 +15,6 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.io.BlindComparison;
 import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
-import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
@@ -22,6 +22,9 @@ import dev.hone.serve.annotate.AnnotationSettings;
 import dev.hone.serve.annotate.Task;
 import dev.hone.serve.pages.PageServer;
 import dev.hone.serve.pages.Pages;
+import dev.hone.serve.pages.RunPage;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.ColumnSettings;
 
 /** {@code hone annotate}: people rank, write and label answers in the browser. */
@@ -129,23 +132,42 @@ public final class AnnotateCommand extends Command {
         AnnotationSettings annotated = call.get(AnnotationSettings.class).forComparison();
         RatingFolder folder = new BlindComparison(BlindComparison.config(call.config().toMap(), "hone annotate"),
                 terminal::note).write();
+        annotated.rules().write(folder.path());
         if (call.get(Settings.class).writeOnly()) {
             terminal.note("To rate the answers: " + Commands.typed(folder.command()));
             return 0;
         }
         try (Annotation annotation = new Annotation(annotated, ColumnSettings.defaults(), Optional.empty(),
                 terminal::note)) {
-            int code = serve(annotation, call, terminal);
+            int code = folder.open() == 0 ? 0 : serve(annotation, call, terminal);
             finish(annotation, call, terminal);
             return code;
         }
     }
 
     private static int serve(Annotation annotation, Call call, Terminal terminal) {
-        return annotation.isComplete()
-                ? 0
-                : new PageServer(call.get(ServerSettings.class), Pages.annotation(annotation))
-                        .serve("annotation", terminal::note, annotation::isComplete);
+        RatingFolder folder = new RatingFolder(call.get(AnnotationSettings.class).out());
+        if (!folder.isAsked() || annotation.task() == Task.REVIEW) {
+            return new PageServer(call.get(ServerSettings.class), Pages.annotation(annotation))
+                    .serve("annotation", terminal::note, () -> false);
+        }
+        if (annotation.records() == 0) { return 0; }
+        ServerSettings stored = RunPage.stored(folder);
+        ServerSettings server = stored.port() == 0
+                ? call.get(ServerSettings.class)
+                : Config.with(Config.with(stored, Map.of("port", 0)), call.config().given());
+        try (Interrupts interrupts = Interrupts.listen(_ -> {});
+                RunPage page = RunPage.open(folder, server, terminal::note)) {
+            boolean ended = page.collect(() -> annotation, link -> {
+                terminal.note("annotation: " + link);
+                terminal.note("All raters use this link, or " + page.login());
+                if (annotation.isComplete()) {
+                    terminal.note("No answer is open. Change ratings on the page, and then press Finish or Ctrl-C.");
+                }
+            }, interrupts::requested);
+            if (ended) { page.end(folder); }
+            return interrupts.exitCode().orElse(ended ? 0 : 1);
+        }
     }
 
     /** Closes the folder, and prints its result or the next step. */
@@ -162,7 +184,7 @@ public final class AnnotateCommand extends Command {
             summary.lines().forEach(terminal::result);
             if (summary.open() > 0) {
                 terminal.note("To continue: " + Commands.typed(folder.command()));
-            } else if (Files.exists(out.resolve("../..").resolve(PipelineState.FILE))) {
+            } else if (new AnnotationFolder(out).run().isPresent()) {
                 terminal.note("To continue the run, repeat its command with --resume.");
             }
         } else {
