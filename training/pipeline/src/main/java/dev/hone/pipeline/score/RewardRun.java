@@ -31,6 +31,7 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.loop.NonFiniteException;
+import dev.hone.train.offline.OwnPrompt;
 import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.offline.SpoiledWins;
@@ -80,7 +81,7 @@ public final class RewardRun {
     }
 
     /** The results of a reward model on pairs, and on spoiled copies of their chosen answers. */
-    public record Tested(RewardQuality quality, SpoiledWins spoiled,
+    public record Tested(RewardQuality quality, SpoiledWins spoiled, OwnPrompt ownPrompt,
             List<Map.Entry<Origin, RewardQuality.Pair>> pairs) {}
 
     /** Scores pairs and spoiled answers, and prints a summary. */
@@ -93,7 +94,9 @@ public final class RewardRun {
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
                     SpoiledWins.MOST_ANSWERS, () -> {}, deadline);
             notes.accept(spoiled.render());
-            return new Tested(quality, spoiled, run.compared);
+            OwnPrompt ownPrompt = OwnPrompt.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(), deadline);
+            notes.accept(ownPrompt.render());
+            return new Tested(quality, spoiled, ownPrompt, run.compared);
         }
     }
 

@@ -112,6 +112,7 @@ public final class Gate implements Stage {
         RewardRun.Tested tested = test(gate, "scores.jsonl", notices);
         Map<String, Double> numbers = new LinkedHashMap<>(tested.quality().numbers());
         numbers.putAll(tested.spoiled().numbers());
+        numbers.putAll(tested.ownPrompt().numbers());
         groups.divide(tested.pairs(), Map.Entry::getKey).forEach((name, pairs) -> {
             double accuracy = RewardQuality.of(pairs.stream().map(Map.Entry::getValue).toList()).accuracy();
             numbers.put("groups/" + name + "/accuracy", accuracy);
@@ -191,7 +192,7 @@ public final class Gate implements Stage {
         RowSize pairs = expected.orRead(gate.data(), () -> pairs(gate).dataset().samples());
         int spoiled = Math.min(pairs.rows(), SpoiledWins.MOST_ANSWERS);
         int texts = pairs.asWholeRows(pairs.rows() + spoiled,
-                2 * pairs.rows() + SpoiledAnswers.Kind.values().length * spoiled);
+                2 * pairs.rows() + (SpoiledAnswers.Kind.values().length + 1) * spoiled);
         return Stream.concat(Stream.of(gate.rewardModel()), gate.testedCostModel().stream())
                 .map(MergedQlora::unmerged).map(gate::files)
                 .map(files -> Inference.scoring(files, texts, pairs.tokens())).toList();

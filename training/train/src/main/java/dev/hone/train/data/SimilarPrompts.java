@@ -8,7 +8,7 @@ import dev.hone.train.data.SpoiledAnswers.Answer;
  * Finds the answer to the most similar other prompt, by the share of common words (Jaccard). Such an answer fits the
  * prompt except for a few details. The results depend only on the answers and the seed.
  */
-final class SimilarPrompts {
+public final class SimilarPrompts {
     /** A prompt is compared within its block of rows, so that the time grows linearly with the rows. */
     private static final int BLOCK = 4096;
     /** The end of a prompt that is compared. */
@@ -26,7 +26,7 @@ final class SimilarPrompts {
     private final Map<String, List<Integer>> rowsByWord = new HashMap<>();
 
     /** @param general whether an answer suits many prompts; such an answer is never returned */
-    SimilarPrompts(List<Answer> answers, long seed, Predicate<Answer> general) {
+    public SimilarPrompts(List<Answer> answers, long seed, Predicate<Answer> general) {
         this.answers = answers;
         this.seed = seed;
         this.general = general;
@@ -37,7 +37,7 @@ final class SimilarPrompts {
      *
      * @return empty if no other prompt has a common word and another answer
      */
-    Optional<String> answer(int index) {
+    public Optional<String> answer(int index) {
         read(index / BLOCK * BLOCK);
         int row = index - first;
         Answer own = block.get(row);

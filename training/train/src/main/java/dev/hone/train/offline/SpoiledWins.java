@@ -29,9 +29,9 @@ public record SpoiledWins(List<Rate> rates) {
     /** The most answers that are spoiled. Each needs five scores. */
     public static final int MOST_ANSWERS = 200;
     /** Five wins in five comparisons can still be chance. */
-    private static final int LEAST_ANSWERS = 6;
+    static final int LEAST_ANSWERS = 6;
     /** Answers whose versions are scored in one call. */
-    private static final int TOGETHER = 16;
+    static final int TOGETHER = 16;
     /** Differs from the default of {@code pair_seed}, so that trained rows are spoiled differently. */
     private static final long SEED = -1;
 
@@ -70,7 +70,11 @@ public record SpoiledWins(List<Rate> rates) {
     public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
             Runnable guard, Deadline deadline) {
         List<Sample> drawn = drawn(rows).stream().map(encoder::scored).toList();
-        return of(drawn.stream().map(Answer::of).toList(), most, deadline, versions -> {
+        return of(drawn.stream().map(Answer::of).toList(), most, deadline, scorer(scorer, encoder, drawn, guard));
+    }
+
+    static Scorer scorer(RewardScorer scorer, ExampleEncoder encoder, List<Sample> drawn, Runnable guard) {
+        return versions -> {
             guard.run();
             List<Optional<Encoded>> encoded = versions.stream()
                     .map(each -> encoded(encoder, drawn.get(each.row()), each.text())).toList();
@@ -80,7 +84,7 @@ public record SpoiledWins(List<Rate> rates) {
                 numbers[i] = encoded.get(i).isPresent() ? scorer.meaning().number(scores.next()) : Double.NaN;
             }
             return numbers;
-        });
+        };
     }
 
     private static Optional<Encoded> encoded(ExampleEncoder encoder, Sample row, String text) {
@@ -115,7 +119,7 @@ public record SpoiledWins(List<Rate> rates) {
     }
 
     /** Rows in a fixed random order, because files are often sorted. Spare rows replace copies. */
-    private static <T> List<T> drawn(List<T> rows) {
+    static <T> List<T> drawn(List<T> rows) {
         return rows.isEmpty()
                 ? rows
                 : new Random(SEED).ints(0, rows.size()).distinct().limit(Math.min(rows.size(), 4 * MOST_ANSWERS))
