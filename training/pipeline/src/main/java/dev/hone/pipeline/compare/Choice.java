@@ -22,19 +22,14 @@ public record Choice(int winner, List<Map<String, String>> matches, List<ReportP
 
     void write(Path folder) { Results.replace(folder.resolve(FILE), this); }
 
-    /** Begins the report with the verdict in plain words. The answers follow, and then the checks. */
+    /** Begins the report with the verdict in plain words, and with the answers. */
     public ReportPage page(Verdict verdict) {
-        ReportPage page = verdict.header("Pipeline", switch (verdict.verdict()) {
+        return verdict.header("Pipeline", switch (verdict.verdict()) {
             case BETTER -> "The answers are better than before";
             case MIXED -> "The answers are preferred, but a check failed";
             case SAME -> "The answers are as good as before";
             case WORSE -> "Training made the answers worse";
             case UNCHECKED -> verdict.isUndecided() ? "No clear difference yet" : "The result is not fully checked";
         }).answers("Answers to random held-out prompts", answers);
-        return verdict.addChecks(page).table("Choice of the result", matches);
-    }
-
-    public void addTo(ReportPage page) {
-        page.table("Choice of the result", matches).answers("Answers to random held-out prompts", answers);
     }
 }

@@ -18,40 +18,38 @@ record PipelineReport(PipelineRun run) {
     private static final int ANSWERS = 3;
 
     ReportPage page(Verdict verdict, Path out, List<PipelineStage> stages) {
-        Map<Path, String> reports = new LinkedHashMap<>();
-        for (PipelineStage stage : stages) {
-            Path report = new RunFolder(stage.folder()).report();
-            if (!Files.isRegularFile(report)) { continue; }
-            reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
-                    stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
-        }
-        ReportPage page = verdict.page("Pipeline", verdict.headline())
-                .subtitle(run.origin().map(origin -> "The model is " + origin).orElse("The stages of " + out));
+        String origin = run.origin().map("The model is "::concat).orElse("The stages of " + out);
         Optional<Choice> choice = run.result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
-        choice.ifPresent(each -> each.addTo(page));
-        page.links("Reports", reports).table("Stages", run.table());
-        if (choice.isEmpty()) {
-            run.result().flatMap(PipelineResult::stage).map(PipelineStage::folder)
-                    .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
-                    .ifPresent(ofResult -> ofResult.addAnswers(page));
-            stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
-        }
+        ReportPage page = choice.map(each -> each.page(verdict).subtitle(verdict.headline() + ". " + origin + "."))
+                .orElseGet(() -> verdict.header("Pipeline", verdict.headline()).subtitle(origin));
+        run.result().filter(_ -> choice.isEmpty()).flatMap(PipelineResult::stage).map(PipelineStage::folder)
+                .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
+                .ifPresent(ofResult -> ofResult.addAnswers(page));
+        Map<Path, String> reports = new LinkedHashMap<>();
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
             page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)
                     .stream().map(PipelineReport::answers).toList());
-            Path file = new RunFolder(stage.folder()).metrics();
-            if (!Files.isRegularFile(file)) { continue; }
-            RunHistory history = RunHistory.read(file);
+            if (choice.isEmpty()) { WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()); }
+            RunFolder folder = new RunFolder(stage.folder());
+            if (Files.isRegularFile(folder.report())) {
+                Optional<Verdict> own = Verdict.read(stage.folder()).filter(_ -> choice.isEmpty());
+                reports.put(out.toAbsolutePath().relativize(folder.report().toAbsolutePath()),
+                        stage.name() + own.map(each -> " · " + each.headline()).orElse(""));
+            }
+            if (!Files.isRegularFile(folder.metrics())) { continue; }
+            RunHistory history = RunHistory.read(folder.metrics());
             Stream<String> main = KeyMetrics.of(history.names()).names().stream()
                     .limit(history.names().contains("cost") ? 2 : 1);
             for (String metric : Stream.concat(main, StageResult.addedRewards(history.names())).toList()) {
                 curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
             }
         }
+        verdict.addChecks(page);
         stages.forEach(stage -> WorseAnswers.read(stage.folder()).addGeneral(page, " in " + stage.name()));
-        curves.forEach(page::runs);
-        return page.folded().table("Time in seconds", run.time().table());
+        return page.runs(curves).links("Reports", reports).folded()
+                .table("Choice of the result", choice.map(Choice::matches).orElse(List.of()))
+                .table("Stages", run.table()).table("Time in seconds", run.time().table());
     }
 
     private static ReportPage.Answers answers(JsonNode row) {

@@ -136,7 +136,7 @@ class ContestTest {
         ContestVerdict result = withPolicy(planted("healthy"));
 
         assertThat(result.choice().page(result.verdict()).html()).containsSubsequence("<h1>The answers are better",
-                prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model", "<h2>Checks");
+                prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model");
     }
 
     @ParameterizedTest
