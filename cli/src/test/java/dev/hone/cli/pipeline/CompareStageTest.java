@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.eval.judge.RatingSummary;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.PipelinePlan;
@@ -15,9 +16,11 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.rollout.GenerationDefaults;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.data.RowImages;
+import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +86,8 @@ class CompareStageTest {
         assertThat(run().out()).contains("better: red against the input model, judged by the rater regex: 24 wins",
                 "(from the stage red)");
         assertDelivers(out.resolve("red/model"));
-        assertThat(out.resolve("pipeline.html")).content().contains("Choice of the result", "random held-out prompts");
+        assertThat(out.resolve("pipeline.html")).content().containsOnlyOnce("<h2>Training curves")
+                .containsSubsequence("random held-out prompts", "<h2>Checks", "Choice of the result");
         assertThat(run().out()).contains("(from the stage red)").doesNotContain(" ran ");
         assertThat(run("--skip", "compare").out()).contains("(from the stage red)");
 
@@ -91,6 +95,51 @@ class CompareStageTest {
         assertDelivers(Cli.MODEL);
 
         assertThat(run("--compare.max_time", "0.001s").err()).contains("the time limit allows 16 of 48 answers");
+    }
+
+    @Test
+    void anUndecidedComparisonContinuesOnUntrainedPrompts() throws IOException {
+        write(teaches("red", ""), compare("rater: regex(red)"));
+        assertThat(run("--comparisons", "4").out()).contains("no clear difference yet", "--compare.comparisons 8");
+
+        Path more = Files.write(folder.resolve("more.txt"), List.of("Say 3:", "Say 31:", "Say 32:"));
+        Cli continued = run("--resume", "--compare.comparisons", "8", "--compare.more_prompts", more.toString());
+
+        assertThat(continued.out()).contains("better: red", "10 wins", "for repeated looks", "already done");
+        assertThat(continued.err()).contains("1 of the 3 rows of more_prompts are left out");
+    }
+
+    @Test
+    void eachModelAnswersWithItsOwnDecodingAndTheResultStoresAnotherOne() throws IOException {
+        Path sampling = TinyRlhf.copy(Cli.MODEL, folder.resolve("sampling"));
+        Files.writeString(sampling.resolve("generation_config.json"), "{\"do_sample\": true, \"temperature\": 1.5}");
+        write(compare("rater: regex(e), candidates: [" + sampling + "]"));
+
+        assertThat(run().out()).contains("greedily or at temperature 1.5").doesNotContain("24 ties");
+        assertThat(run("--answer_temperature", "0.7").out()).contains("answered at temperature 0.7", "24 ties");
+        assertThat(GenerationDefaults.read(out.resolve("model")).sampling().temperature()).isEqualTo(0.7);
+        assertThat(GenerationDefaults.read(Cli.MODEL).sampling().greedy()).isTrue();
+    }
+
+    /** The policy mostly says "cat", and the reward model prefers "red". */
+    @Test
+    void aRaterJudgesThePicksAndTheTrainingDefersItsVerdict() throws IOException {
+        Path mixed = Files.write(folder.resolve("mixed.jsonl"), IntStream.range(0, 40)
+                .mapToObj(i -> "{\"prompt\": \"Say " + i / 5 + ":\", \"completion\": \"" + (i % 5 < 2 ? " red" : " cat") + ".\"}")
+                .toList());
+        write("command: sft, max_steps: 60, per_device_train_batch_size: 40, learning_rate: 1e-2, verdict_deferred: true, data: " + mixed,
+                "command: reward, max_steps: 15, learning_rate: 3e-3, verdict: false, data: "
+                        + rows("pairs", ", \"chosen\": \" red.\", \"rejected\": \" cat.\""),
+                compare("rater: 'regex(red),regex(pattern=\"red|cat\", as=word)', reward_model: stage reward, best_of: 6"));
+
+        Cli cli = run();
+        assertThat(cli.out()).as(cli.err()).containsPattern("picks from 6 answers .*: \\d\\d wins, \\d+ ties?, 0 losses");
+        assertThat(out.resolve("pipeline.html")).content().contains("picks from 6 answers");
+        assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).isEmpty();
+
+        assertThat(run("--sft.verdict", "true", "--rater", "model(path=" + out.resolve("reward/model") + ")").out())
+                .contains("the reward model would judge its own picks");
+        assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).map(Verdict.Check::kind).contains("task");
     }
 
     @Test
@@ -106,7 +155,7 @@ class CompareStageTest {
         assertThat(out.resolve("model")).doesNotExist();
 
         assertThat(run(rater, () -> false).origin()).contains("from the stage red");
-        assertThat(calls).hasValue(2 * 48);
+        assertThat(calls).hasValue(2 * 24);
     }
 
     @Test
@@ -122,8 +171,8 @@ class CompareStageTest {
     void peopleJudgeAQloraAdapter() throws IOException {
         write(teaches("red", ", train_mode: qlora"), compare("rater: people"));
         Cli waiting = run();
-        assertThat(waiting.code()).as(waiting.err()).isEqualTo(1);
-        assertThat(waiting.err()).contains("compare waits for the ratings of", "hone annotate", "it is quantised");
+        assertThat(waiting.code()).as(waiting.err()).isEqualTo(PipelineOutput.WAITING);
+        assertThat(waiting.err()).contains("need ratings", "hone annotate", "it is quantised");
 
         RatingFolder ratings = RatingFolder.waiting(out).orElseThrow();
         assertThat(ratings.asked()).anyMatch(set -> set.answers().getLast().reply().content().startsWith(" "));
@@ -134,6 +183,7 @@ class CompareStageTest {
                     List.of(List.of(trained), List.of(1 - trained))));
         }).toList());
 
+        assertThat(RatingSummary.of(ratings).lines().getLast()).startsWith("better: red against the input model");
         assertThat(run("--resume").out()).contains("judged by people", " 0 losses");
         assertThat(run("--from", "red").out()).as("the ratings stay").contains("judged by people");
     }

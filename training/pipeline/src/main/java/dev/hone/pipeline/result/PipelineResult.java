@@ -82,5 +82,7 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
 
     void save(Path out) {
         stage.ifPresentOrElse(each -> ResultModel.save(each, out), () -> ResultModel.link(model, out));
+        checkedBy.stream().filter(each -> each.kind() instanceof CompareStage)
+                .forEach(each -> CompareStage.storeDecoding(each.config(), model, out.resolve("model")));
     }
 }
