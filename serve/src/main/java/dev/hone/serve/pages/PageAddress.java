@@ -50,13 +50,18 @@ record PageAddress(ServerSettings settings, String secret) {
     }
 
     /** A server that listens on all addresses is named by one that other machines can reach. */
-    String url() {
+    private String url() {
         InetAddress address = new InetSocketAddress(settings.host(), 0).getAddress();
         String host = address != null && address.isAnyLocalAddress()
                 ? settings.allowedHosts().stream().findFirst().or(PageAddress::networkAddress).orElse("127.0.0.1")
                 : settings.host();
         return "http://" + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
                 + settings.port();
+    }
+
+    String login() {
+        return "open " + url() + " and enter the key "
+                + (settings.key(System.getenv()).isPresent() ? "of " + settings.apiKeyEnv() : secret) + ".";
     }
 
     URI link() { return URI.create(url() + "/login?code=" + code()); }

@@ -38,18 +38,14 @@ public record PageServer(ServerSettings settings, List<Route> routes) {
         String key = settings.key(System.getenv()).orElseGet(PageServer::random);
         try (WebServer server = WebServer.start(settings, Optional.of(key), routes, notes)) {
             link.accept(URI.create(server.loginUrl()));
-            notes.accept("The link works once. Other browsers " + login(server.url(), settings, key));
+            notes.accept("The link works once. Other browsers "
+                    + new PageAddress(settings, key).withPort(server.port()).login());
             while (!done.getAsBoolean()) { Thread.sleep(LOOK); }
             return true;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             return false;
         }
-    }
-
-    static String login(String url, ServerSettings settings, String key) {
-        return "open " + url + " and enter the key "
-                + (settings.key(System.getenv()).isPresent() ? "of " + settings.apiKeyEnv() : key) + ".";
     }
 
     static String random() {

@@ -98,7 +98,7 @@ public final class RunPage implements AutoCloseable {
     public URI link() { return address.link(); }
 
     /** Tells how to log in without the link. */
-    public String login() { return PageServer.login(address.url(), address.settings(), address.key()); }
+    public String login() { return address.login(); }
 
     /**
      * Serves a round until a rater finishes it, or until it is complete and nobody changes it.
