@@ -22,6 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ResultModel {
     private static final String MODEL = "model";
     private static final String ADAPTER = MODEL + RunFolder.ADAPTER;
+    private static final Pattern WEIGHTS = Pattern.compile(".*\\.(safetensors|gguf|pth|onnx|h5|msgpack)|.*model.*\\.bin");
 
     private ResultModel() {}
 
@@ -55,8 +56,9 @@ public final class ResultModel {
         }
     }
 
-    /** Delivers a model as it is. Its files are links, if the file system has them. */
+    /** Delivers a model as it is. Its weights are links, if the file system has them. */
     static void link(Path model, Path out) {
+        new RunFolder(out).clearLeftovers(Log.NOTICES);
         remove(out, ADAPTER);
         link(model, out, MODEL);
     }
@@ -80,8 +82,16 @@ public final class ResultModel {
         if (RunFiles.names(out.resolve(name)).isEmpty()) { HubFolder.remove(out.resolve(name)); }
     }
 
-    /** The files in the hub's cache are relative symbolic links, which would break in another folder. */
+    /**
+     * Only weights are linked, because editors and transformers write into the other files. The files in the hub's
+     * cache are relative symbolic links, which would break in another folder.
+     */
     private static void linkFile(Path file, Path target) {
+        String name = String.valueOf(file.getFileName());
+        if (!WEIGHTS.matcher(name).matches()) {
+            HubFolder.copy(RunFiles.folderOf(file), RunFiles.folderOf(target), name);
+            return;
+        }
         AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file.toRealPath(), target));
     }
 }
