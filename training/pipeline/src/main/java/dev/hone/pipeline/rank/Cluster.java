@@ -32,7 +32,7 @@ public record Cluster(Rank rank, Collective group) {
     }
 
     /** @param method the arguments after {@code hone} */
-    public RankProcesses.End train(List<String> method, BooleanSupplier stop) {
+    public RankProcesses.End train(List<String> method, BooleanSupplier stop, Optional<PrintStream> output) {
         InetAddress address = group.address();
         // If the host's name resolves to a loopback address here, other hosts must use the name.
         List<String> arguments = new ArrayList<>(
@@ -40,14 +40,14 @@ public record Cluster(Rank rank, Collective group) {
                         Integer.toString(RankProcesses.freePort())));
         arguments.addAll(method);
         send(Order.TRAIN, arguments);
-        return runRank(arguments, stop);
+        return runRank(arguments, stop, output);
     }
 
     /** @param arguments the host and the port at which the ranks meet, and then their command */
-    private RankProcesses.End runRank(List<String> arguments, BooleanSupplier stop) {
+    private RankProcesses.End runRank(List<String> arguments, BooleanSupplier stop, Optional<PrintStream> output) {
         Rank own = new Rank(rank.rank(), rank.size(), rank.localRank(), rank.localSize(), arguments.getFirst(),
                 Integer.parseInt(arguments.get(1)), false);
-        try (RankProcesses process = RankProcesses.startOne(own, arguments.subList(2, arguments.size()))) {
+        try (RankProcesses process = RankProcesses.startOne(own, arguments.subList(2, arguments.size()), output)) {
             return process.await(stop);
         }
     }
@@ -75,7 +75,7 @@ public record Cluster(Rank rank, Collective group) {
             switch (Order.valueOf(message.getFirst())) {
                 case CHECK_DISK -> checkDisk(Path.of(arguments.getFirst()));
                 case TRAIN -> {
-                    RankProcesses.End end = runRank(arguments, stop);
+                    RankProcesses.End end = runRank(arguments, stop, Optional.empty());
                     if (end.died() && !stop.getAsBoolean()) {
                         notes.accept(end.reason());
                         // If the first process has caused the loss, it sends the code of that cause.

@@ -26,6 +26,7 @@ public final class RankProcesses implements AutoCloseable {
     private static final int ROLLED_BACK = 3;
     private static final int MISTAKE = 2;
     private static final int SIGNALLED = 128;
+    private static final int KEPT_LINES = 100;
     private static final String GPUS = "CUDA_VISIBLE_DEVICES";
 
     private final List<Process> processes = new ArrayList<>();
@@ -33,7 +34,12 @@ public final class RankProcesses implements AutoCloseable {
     /** The log of each process that does not use the terminal. */
     private final List<Optional<Path>> logs = new ArrayList<>();
 
-    private RankProcesses() {}
+    /** Receives the lines that would go to the terminal. */
+    private final Optional<PrintStream> output;
+    /** Ends with that output, and gives its last lines. */
+    private CompletableFuture<List<String>> lastLines = CompletableFuture.completedFuture(List.of());
+
+    private RankProcesses(Optional<PrintStream> output) { this.output = output; }
 
     /** Refuses Windows, whose natives lack Gloo, which connects the ranks */
     public static void requireTransport(int ranks) {
@@ -52,13 +58,20 @@ public final class RankProcesses implements AutoCloseable {
      */
     public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop,
             Consumer<String> notes) {
+        return run(size, maxRestarts, method, config, stop, notes, Optional.empty());
+    }
+
+    /** @param output gets the first rank's lines instead of the terminal */
+    public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop,
+            Consumer<String> notes, Optional<PrintStream> output) {
         requireTransport(size);
         UnusedGpus.note(config.toMap(), size, Gpu.count()).ifPresent(notes); // a rank sees only its own GPU
         Supplier<Optional<Instant>> started = () -> StoredManifest.read(config.get(RunSettings.class).out()).started();
         Optional<Instant> earlier = started.get();
         for (int restart = 0;; restart++) {
             // Until the run has written its manifest, the checkpoints belong to the run that it will overwrite.
-            try (RankProcesses ranks = start(size, started.get().equals(earlier) ? method : resumed(method), config)) {
+            List<String> words = started.get().equals(earlier) ? method : resumed(method);
+            try (RankProcesses ranks = start(size, words, config, output)) {
                 End end = ranks.await(stop);
                 if (!end.died() || stop.getAsBoolean()) { return end; }
                 notes.accept(end.reason());
@@ -82,37 +95,45 @@ public final class RankProcesses implements AutoCloseable {
         return words;
     }
 
-    private static RankProcesses start(int size, List<String> method, Config config) {
+    private static RankProcesses start(int size, List<String> method, Config config, Optional<PrintStream> output) {
         Path out = config.get(RunSettings.class).out();
         List<String> gpus = gpus(size, config.toMap().values().stream().map(String::valueOf).toList(),
                 Optional.ofNullable(System.getenv(GPUS)), Gpu.count());
-        RankProcesses ranks = new RankProcesses();
+        RankProcesses ranks = new RankProcesses(output);
         int port = freePort();
         for (int rank = 0; rank < size; rank++) {
             Path log = out.toAbsolutePath().resolveSibling(out.getFileName() + "-rank-" + rank + ".log");
-            ranks.add(Rank.local(rank, size, port), method, gpus.isEmpty() ? Map.of() : Map.of(GPUS, gpus.get(rank)),
+            ranks.add(Rank.local(rank, size, port), command(MAIN, method),
+                    gpus.isEmpty() ? Map.of() : Map.of(GPUS, gpus.get(rank)),
                     rank == 0 ? Optional.empty() : Optional.of(log));
         }
         return ranks;
     }
 
     /** Starts one rank of a training whose other ranks have their own launchers. */
-    static RankProcesses startOne(Rank rank, List<String> method) {
-        RankProcesses ranks = new RankProcesses();
-        ranks.add(rank, method, Map.of(), Optional.empty());
+    static RankProcesses startOne(Rank rank, List<String> method, Optional<PrintStream> output) {
+        return startOne(rank, MAIN, method, output);
+    }
+
+    static RankProcesses startOne(Rank rank, String mainClass, List<String> words, Optional<PrintStream> output) {
+        RankProcesses ranks = new RankProcesses(output);
+        ranks.add(rank, command(mainClass, words), Map.of(), Optional.empty());
         return ranks;
     }
 
-    private void add(Rank rank, List<String> method, Map<String, String> variables, Optional<Path> log) {
-        ProcessBuilder builder = new ProcessBuilder(command(method));
+    private void add(Rank rank, List<String> command, Map<String, String> variables, Optional<Path> log) {
+        ProcessBuilder builder = new ProcessBuilder(command);
         Map.of("RANK", rank.rank(), "WORLD_SIZE", rank.size(), "LOCAL_RANK", rank.localRank(), "LOCAL_WORLD_SIZE",
                 rank.localSize(),
                 "MASTER_ADDR", rank.masterAddress(), "MASTER_PORT", rank.masterPort(), "TORCHELASTIC_USE_AGENT_STORE",
                 rank.hosted())
                 .forEach((name, value) -> builder.environment().put(name, value.toString()));
         builder.environment().putAll(variables);
+        boolean forwards = log.isEmpty() && output.isPresent();
         try {
-            if (log.isEmpty()) {
+            if (forwards) {
+                builder.redirectErrorStream(true);
+            } else if (log.isEmpty()) {
                 builder.redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT);
             } else {
                 Files.createDirectories(log.get().getParent());
@@ -125,6 +146,29 @@ public final class RankProcesses implements AutoCloseable {
         }
         ranks.add(rank);
         logs.add(log);
+        if (forwards) {
+            Process process = processes.getLast();
+            lastLines = CompletableFuture.supplyAsync(() -> forward(process), Thread.ofPlatform().daemon()::start);
+        }
+    }
+
+    private List<String> forward(Process process) {
+        Deque<String> last = new ArrayDeque<>();
+        try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                output.orElseThrow().println(line);
+                last.add(line);
+                if (last.size() > KEPT_LINES) { last.remove(); }
+            }
+        } catch (IOException killed) {
+            // killing a process closes its output
+        }
+        return List.copyOf(last);
+    }
+
+    /** A child of the ended rank can keep its output open, so this wait has a limit. */
+    private List<String> awaitOutput() {
+        return lastLines.completeOnTimeout(List.of(), GRACE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /**
@@ -154,16 +198,16 @@ public final class RankProcesses implements AutoCloseable {
     }
 
     /** The command line of this process. */
-    private static List<String> command(List<String> method) {
+    private static List<String> command(String mainClass, List<String> method) {
         List<String> command = new ArrayList<>();
         List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
-        if (options.stream().anyMatch(option -> option.startsWith("-Dhone.stderr="))) {
+        if (mainClass.equals(MAIN) && options.stream().anyMatch(option -> option.startsWith("-Dhone.stderr="))) {
             command.addAll(List.of("/bin/sh", "-c", "exec \"$0\" \"$@\" 3>&2 2>/dev/null")); // as in the hone script
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // only one process may write the class archive
         options.stream().filter(option -> !option.contains("AutoCreateSharedArchive")).forEach(command::add);
-        command.addAll(List.of("-D" + LAUNCHED + "=true", "-cp", System.getProperty("java.class.path"), MAIN));
+        command.addAll(List.of("-D" + LAUNCHED + "=true", "-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(method);
         return command;
     }
@@ -201,6 +245,7 @@ public final class RankProcesses implements AutoCloseable {
         }
         List<Integer> dead = IntStream.range(0, processes.size()).filter(rank -> dead(processes.get(rank))).boxed()
                 .toList();
+        if (!processes.getFirst().isAlive()) { awaitOutput(); }
         if (dead.isEmpty()) { return new End(processes.getFirst().exitValue(), ""); }
         End found = dead.stream().filter(rank -> processes.get(rank).exitValue() != LOST_PEER).findFirst()
                 .map(this::ended).orElseGet(this::silent);
@@ -212,7 +257,9 @@ public final class RankProcesses implements AutoCloseable {
         int code = processes.get(index).exitValue();
         return new End(code, "hone: rank " + ranks.get(index).rank() + " of " + ranks.get(index).size() + " "
                 + (code > SIGNALLED ? "was killed by signal " + (code - SIGNALLED) : "ended with exit code " + code)
-                + ", so all other ranks were stopped" + logs.get(index).map(log -> ": " + words(log)).orElse(""));
+                + ", so all other ranks were stopped" + logs.get(index).map(RankProcesses::words)
+                        .or(() -> lastError(awaitOutput()).filter(_ -> code < SIGNALLED)).map(text -> ": " + text)
+                        .orElse(""));
     }
 
     /** If every rank ended because of a lost rank, the one that still runs has hung. */
@@ -239,15 +286,17 @@ public final class RankProcesses implements AutoCloseable {
     /** The last messages of a rank. */
     private static String words(Path log) {
         try {
-            List<String> lines = Files.readAllLines(log);
-            int from = lines.size() - 1;
-            while (from >= 0 && !lines.get(from).startsWith("hone: ")) { from--; }
-            return from < 0
-                    ? "there is no error message; its log is " + log
-                    : String.join("\n", lines.subList(from, lines.size())) + "\nComplete log: " + log;
+            return lastError(Files.readAllLines(log)).map(error -> error + "\nComplete log: " + log)
+                    .orElse("there is no error message; its log is " + log);
         } catch (IOException unreadable) {
             return "see " + log;
         }
+    }
+
+    private static Optional<String> lastError(List<String> lines) {
+        int from = lines.size() - 1;
+        while (from >= 0 && !lines.get(from).startsWith("hone: ")) { from--; }
+        return from < 0 ? Optional.empty() : Optional.of(String.join("\n", lines.subList(from, lines.size())));
     }
 
     @Override public void close() {
