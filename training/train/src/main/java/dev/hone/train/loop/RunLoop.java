@@ -195,6 +195,8 @@ public final class RunLoop {
             if (next.saves()) { save(trainer.stepsDone(), next.evaluated(), next.end().isPresent()); }
             if (next.end().isPresent()) {
                 settle();
+                // A scheduler kills all ranks when one ends with a signal's code, so they wait for the checkpoint.
+                if (next.end().get() == End.INTERRUPTED) { trainer.ranks().sum(0); }
                 return next.end().get();
             }
             if (next.saves() && keepsFailingToSave()) {
