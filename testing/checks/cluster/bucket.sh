@@ -20,7 +20,7 @@ run() { # OUT and the expected exit code
         --preferences pairs.jsonl --out "$PWD/$1" --resume --device cpu --threads 1 --dtype fp32 --chat_template none \
         --max_steps 6 --save_steps 2 --save_total_limit 1 --per_device_train_batch_size 8 --num_generations 4 \
         --max_completion_length 8 --verdict false --samples 0 --rehearsal_rows 0 --gate_accuracy 1e-9 \
-        --fail_if_length_suffices false >log 2>&1 || code=$?
+        --fail_if_length_suffices false --verbose true >log 2>&1 || code=$?
     [ $code = "$2" ] || fail "found the exit code $code, expected $2"
     ! grep 'is ignored\|not saved' log || fail "the run has met an incomplete checkpoint"
 }

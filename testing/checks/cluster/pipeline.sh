@@ -15,7 +15,7 @@ MODEL=$(cd "$(dirname "$0")/../../.." && pwd)/testkit/src/main/resources/golden/
 read -ra JOB <<<"$HONE_JAVA"
 JOB+=(dev.hone.cli.main.Main rlhf --model "$MODEL" --preferences "$WORK/pairs.jsonl" --resume --device cpu --threads 1
     --dtype fp32 --chat_template none --max_steps "$STEPS" --per_device_train_batch_size 8 --num_generations 4
-    --logging_steps 1 --gate_accuracy 1e-9 --fail_if_length_suffices false "${@:2}")
+    --verbose true --logging_steps 1 --gate_accuracy 1e-9 --fail_if_length_suffices false "${@:2}")
 . "$(dirname "$0")/hosts.sh"
 
 fail() { tail -n 20 "$LOG"-?.log; echo "$1"; exit 1; }
