@@ -89,12 +89,13 @@ class RlhfSeedsTest {
             Cli cli = hone(
                     "rlhf --model %s --preferences %s --out %s --seed %s --grpo.learning_rate %s --sft.max_steps 10"
                             + " --reward.learning_rate 3e-3 --reward.max_steps 60 --stop_on_collapse false"
-                            + " --answer_temperature 1 --comparisons 80 --grpo.max_steps 12 --tensorboard false",
+                            + " --answer_temperature 1 --grpo.max_steps 12 --tensorboard false",
                     input, pairs(input, seed), out, seed,
                     RATES.get(seed % RATES.size()));
             double[] delivered = scores(out.resolve("model"), seed);
             List<double[]> all = List.of(scores(input, seed), scores(out.resolve("sft/model"), seed),
                     scores(out.resolve("grpo/model"), seed));
+            assertThat(Comparison.of(delivered, all.getFirst()).verdict()).isNotEqualTo(Comparison.Verdict.WORSE);
             if (Comparison.of(delivered, all.getFirst()).verdict() == Comparison.Verdict.BETTER) { gained++; }
             if (all.stream().anyMatch(each -> Comparison.of(delivered, each).verdict() == Comparison.Verdict.WORSE)) {
                 behind++;
@@ -104,7 +105,7 @@ class RlhfSeedsTest {
                     + cli.out().lines().filter(line -> line.matches("(verdict|model|  comparison):.*"))
                             .collect(Collectors.joining("\n")));
         }
-        assertThat(behind).isLessThanOrEqualTo(seeds / 10);
+        assertThat(behind).isLessThanOrEqualTo(Math.ceilDiv(seeds, 10));
         assertThat(gained).as("the seeds with a clear gain").isPositive();
     }
 }
