@@ -83,7 +83,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             }
             checks.add(Check.of("comparison", match.veto().isEmpty() ? Status.REMARK : Status.DOUBTFUL,
                     match.title() + ": " + match.count() + match.veto().map(_ -> "; " + gain(match)).orElse("")));
-            if (match.model().equals(model) || match.equals(matches.getLast())) { reason.append("; ").append(gain(match)); }
+            if (!match.leads() || !match.rival().equals(contest.input())) { reason.append("; ").append(gain(match)); }
         }
         won().ifPresent(match -> addChecks(match, checks));
         checks.addAll(remarks);
