@@ -28,6 +28,8 @@ class RlhfStopTest {
             "measuring the trained model");
     private static final List<String> HARMLESS = List.of("--threads 1", "--save_total_limit 1", "--save_steps 2",
             "--logging_steps 3", "--device cpu");
+    /** Only a whole verdict has all phases. */
+    private static final String CHECKED = "--verdict true";
     private static final String MICROBATCHES = " --microbatch_tokens 48";
     /** A twentieth of a step of AdamW at the lowest rate of the stages. */
     private static final float ROUNDING = 6e-6f;
@@ -45,17 +47,10 @@ class RlhfStopTest {
         public static void main(String[] args) throws IOException {
             Process kill = new ProcessBuilder("sh", "-c",
                     "read line && kill -s " + args[2] + " " + ProcessHandle.current().pid()).start();
-            Activity activity = Activity.ofThisThread();
-            Thread.ofPlatform().daemon().start(() -> {
-                while (true) {
-                    synchronized (activity) { // the command cannot leave its phase before the signal is sent
-                        if (stage.equals(args[0]) && activity.text().orElse("").startsWith(args[1])) {
-                            System.out.println("signal in the phase");
-                            send(kill);
-                            return;
-                        }
-                    }
-                    LockSupport.parkNanos(200_000);
+            Activity.observe(phase -> {
+                if (kill.isAlive() && stage.equals(args[0]) && phase.startsWith(args[1])) {
+                    System.out.println("signal in the phase");
+                    send(kill);
                 }
             });
             PrintStream err = new PrintStream(System.err, true) {
@@ -80,7 +75,7 @@ class RlhfStopTest {
     @TestFactory
     Stream<DynamicTest> stoppedRunsEndLikeAnUnbrokenOne() throws IOException {
         TinyRlhf job = TinyRlhf.in(folder);
-        job.finish(folder.resolve("unbroken"), "");
+        job.finish(folder.resolve("unbroken"), CHECKED);
         List<Stop> stops = new ArrayList<>();
         for (String signal : List.of("TERM", "KILL")) {
             stops.addAll(List.of(new Stop(PLANNING, "reading the data", signal), new Stop("gate", "testing", signal)));
@@ -97,7 +92,7 @@ class RlhfStopTest {
 
     private void run(TinyRlhf job, List<Stop> stops, boolean changesMicrobatches) throws Exception {
         Path out = newPlace();
-        String flags = "";
+        String flags = CHECKED;
         for (Stop stop : stops) {
             List<String> expected = expectedLines(out);
             List<String> words = new ArrayList<>(List.of(stop.stage(), stop.phase(), stop.signal()));
@@ -113,7 +108,7 @@ class RlhfStopTest {
                 Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
             }
             flags = HARMLESS.stream().filter(_ -> random.nextBoolean())
-                    .collect(Collectors.joining(" ", "--resume ", ""))
+                    .collect(Collectors.joining(" ", CHECKED + " --resume ", ""))
                     + (changesMicrobatches ? MICROBATCHES : "");
         }
         List<String> expected = expectedLines(out);

@@ -8,6 +8,7 @@ public final class Activity {
 
     private String name = "";
     private Map<String, Long> counts = new LinkedHashMap<>();
+    private Consumer<String> observer = _ -> {};
 
     private Activity() {}
 
@@ -24,11 +25,15 @@ public final class Activity {
         Map<String, Long> outerCounts = activity.counts;
         activity.set(phase, new LinkedHashMap<>());
         try {
+            activity.observer.accept(phase);
             return work.get();
         } finally {
             activity.set(outer, outerCounts);
         }
     }
+
+    /** Calls a function on this thread at the start of each phase. Unlike a look at {@link #text}, it misses none. */
+    public static void observe(Consumer<String> observer) { OWN.get().observer = observer; }
 
     /** @param unit in the plural, such as "answers" */
     public static void count(long done, String unit) { OWN.get().add(done, unit); }
