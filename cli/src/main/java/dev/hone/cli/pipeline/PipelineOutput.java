@@ -7,6 +7,7 @@ import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextTable;
 import dev.hone.config.UrlKeys;
+import dev.hone.config.io.Log;
 import dev.hone.config.io.Notices;
 import dev.hone.eval.GateException;
 import dev.hone.pipeline.Pipeline;
@@ -120,7 +121,7 @@ public final class PipelineOutput implements Pipeline.Listener {
     int run(Function<BooleanSupplier, PipelineRun> pipeline, Function<PipelineRun, Map<String, List<String>>> commands) {
         String remedy = "resume";
         try (Interrupts interrupts = terminal.listen()) {
-            PipelineRun run = pipeline.apply(interrupts::requested);
+            PipelineRun run = Log.divertedTo(view, () -> pipeline.apply(interrupts::requested));
             view.result("");
             TextTable.lines(run.table(), _ -> true, Integer.MAX_VALUE).forEach(view::detail);
             run.timeLine().ifPresent(view::detail);
@@ -179,5 +180,7 @@ public final class PipelineOutput implements Pipeline.Listener {
         terminal.note(label + " with: " + typed(command));
     }
 
-    private static String typed(List<String> command) { return UrlKeys.masked("hone " + Results.commandLine(command)); }
+    private static String typed(List<String> command) {
+        return "hone " + Results.commandLine(command.stream().map(UrlKeys::masked).toList());
+    }
 }

@@ -107,7 +107,7 @@ class JudgeCommandsTest {
         Path prompts = Files.write(folder.resolve("prompts.txt"),
                 IntStream.range(0, 80).mapToObj("Flake %d?"::formatted).toList());
         String command = "rlhf --chat_template none --dtype fp32 --threads 1 --max_steps 1 --max_completion_length 4"
-                + " --comparisons 8 --grpo.learning_rate 0.01 " + flags;
+                + " --verbose true --comparisons 8 --grpo.learning_rate 0.01 " + flags;
         return Cli.run(Stream.concat(Stream.of(command.split(" ")),
                 Stream.of(judge(mode), "--model", Cli.MODEL, "--prompts", prompts, "--out", at("run")))
                 .map(String::valueOf).toArray(String[]::new));

@@ -35,7 +35,8 @@ class RlhfCommandTest {
         pairs = write("pairs", 160,
                 i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i),
                         "parity", i % 2 == 0 ? "even" : "odd"));
-        whole = rlhf("whole", pairs, "--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15", "--group_by", "parity");
+        whole = rlhf("whole", pairs, "--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15", "--group_by", "parity",
+                "--verdict", "true");
         assertThat(whole.code()).as(whole.err()).isZero();
     }
 
@@ -69,6 +70,8 @@ class RlhfCommandTest {
 
     private static Path weights(String run) { return folder.resolve(run).resolve("model/model.safetensors"); }
 
+    private static String log(String run) { return Results.text(folder.resolve(run).resolve("pipeline.log")); }
+
     private static RunVerdict verdict(String run) { return RunVerdict.read(folder.resolve(run)).orElseThrow(); }
 
     @Test
@@ -78,13 +81,27 @@ class RlhfCommandTest {
         assertThat(whole.out()).contains("(from the stage grpo)");
         assertThat(folder.resolve("whole/pipeline.html")).content().contains("The model is from the stage grpo",
                 "Answers to random held-out prompts");
-        assertThat(whole.err()).contains("wins of spoiled answers", "like those of the reward model's training");
+        assertThat(log("whole")).contains("wins of spoiled answers", "like those of the reward model's training");
         Cli answers = Cli.run("generate", "--model", folder.resolve("whole/model").toString(), "--prompt", prompt(500),
                 "--temperature", "0", "--dtype", "fp32");
         assertThat(answers.out()).containsAnyOf(COLOURS.toArray(String[]::new));
 
         assertThat(Cli.run("pipeline", folder.resolve("whole/pipeline.yaml").toString()).out())
                 .contains("already done", "(from the stage grpo)").doesNotContain(" ran ");
+    }
+
+    @Test
+    void theTerminalShowsTheJobAndTheFileHasItsLog() {
+        List<String> lines = (whole.err() + whole.out()).lines().toList();
+        assertThat(lines).hasSizeLessThanOrEqualTo(35)
+                .containsAll(log("whole").lines().filter(line -> line.startsWith("warning: ")).toList());
+        assertThat(lines).filteredOn(line -> !line.startsWith("warning: ")).first().asString()
+                .startsWith("plan: the whole pipeline takes about");
+        assertThat(lines).filteredOn(line -> line.matches("\\[\\d/6] .*: done in .*")).hasSize(6);
+        assertThat(lines).filteredOn(line -> line.startsWith("verdict: ")).hasSize(1);
+        assertThat(whole.out()).contains("hone chat --model", "hone export --model", "hone rlhf --model",
+                "--reward_model " + folder.resolve("whole/reward/model") + " --best_of 6");
+        assertThat(log("whole")).contains("stage sft: --", "step 15/15");
     }
 
     @Test
@@ -109,7 +126,7 @@ class RlhfCommandTest {
             assertThat(verdict("whole/" + stage).lines()).anyMatch(line -> line.contains("in the group odd"));
         }
         assertThat(verdict("whole/grpo").lines()).anyMatch(line -> line.contains("shortcut: no sign"));
-        assertThat(whole.out() + whole.err()).doesNotContain("does not use the column", "not used: ");
+        assertThat(log("whole")).doesNotContain("does not use the column", "not used: ");
 
         assertThat(rlhf("ungrouped", pairs, "--group_by", "topic").refusal()).contains("column topic", "parity");
         assertThat(folder.resolve("ungrouped/demonstrations")).doesNotExist();
@@ -123,7 +140,7 @@ class RlhfCommandTest {
 
             assertThat(cli.code()).as(cli.err()).isZero();
             assertThat(cli.out()).contains("from the stage sft");
-            assertThat(cli.out().contains("already done")).isEqualTo(!method.equals("ppo"));
+            assertThat(cli.err().contains("already done")).isEqualTo(!method.equals("ppo"));
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
             assertThat(verdict("idle").headline()).contains("sft against the input model");
         }
@@ -134,18 +151,19 @@ class RlhfCommandTest {
         Cli cli = rlhf("rehearsed", pairs, "--rehearsal_rows", "1", "--grpo.max_steps", "1", "--verdict", "false");
 
         assertThat(cli.code()).as(cli.err()).isZero();
-        assertThat(cli.err().lines().filter(line -> line.contains("the initial model answers 0 prompts"))).hasSize(2)
+        assertThat(log("rehearsed").lines().filter(line -> line.contains("the initial model answers 0 prompts"))).hasSize(2)
                 .allMatch(line -> line.endsWith("demonstrations/rehearsed-answers.json"));
     }
 
-    private static void endsWithTheSftModel(String out, Path preferences, String reason) {
+    private static Cli endsWithTheSftModel(String out, Path preferences, String reason) {
         Cli cli = rlhf(out, preferences);
 
-        assertThat(cli.refusal().lines().toList().getLast()).contains(reason, "is from the stage sft");
+        assertThat(cli.refusal()).containsSubsequence(reason, "is from the stage sft", "continue with: hone rlhf");
         assertThat(weights(out)).hasSameBinaryContentAs(weights(out + "/sft"));
         assertThat(folder.resolve(out + "/grpo")).doesNotExist();
         assertThat(verdict(out).verdict()).isEqualTo(Outcome.UNCHECKED);
         assertThat(verdict(out).headline()).contains(reason);
+        return cli;
     }
 
     @Test
@@ -159,8 +177,18 @@ class RlhfCommandTest {
 
     @Test
     void aRewardModelThatOnlyKnowsTheLongerAnswerEndsAtTheGate() throws IOException {
-        endsWithTheSftModel("longer", write("longer", 160, i -> Results.row("prompt", prompt(i), "chosen",
+        Cli refused = endsWithTheSftModel("longer", write("longer", 160, i -> Results.row("prompt", prompt(i), "chosen",
                 answer(ANIMALS, i) + answer(COLOURS, i), "rejected", answer(ANIMALS, i))),
                 "always choosing the longer answer");
+
+        Cli stopped = followAdvice(refused, " --grpo.stop_at 14");
+        assertThat(stopped.code()).as(stopped.err()).isOne();
+        assertThat(stopped.err()).contains("reward: already done", "gate: done in", "stopped in the stage grpo");
+        assertThat(followAdvice(stopped, "").code()).isZero();
+        assertThat(log("longer")).contains("always choosing the longer answer", "resuming after step 14");
+    }
+
+    private static Cli followAdvice(Cli ended, String flags) {
+        return Cli.run((ended.err().lines().toList().getLast().split("with: hone ")[1] + flags).split(" "));
     }
 }

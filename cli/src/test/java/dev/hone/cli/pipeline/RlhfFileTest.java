@@ -266,6 +266,23 @@ class RlhfFileTest {
     }
 
     @Test
+    void aResumedPipelineRoutesFlagsLikeANewOne() throws IOException {
+        Path file = folder.resolve("out/pipeline.yaml");
+        plan(pairs());
+        plan(pairs(), "--resume", "--gate_accuracy", "0.7", "--save_total_limit", "5", "--sft.save_total_limit", "4");
+        assertThat(file).content().containsOnlyOnce("gate_accuracy: 0.7").containsOnlyOnce("save_total_limit: 4");
+        assertThat(plan(pairs(), "--resume", "--gate_accuracy", "0.7", "--save_total_limit", "5").stages().getFirst()
+                .config().toMap()).containsEntry("save_total_limit", 5);
+        assertThat(file).content().doesNotContain("save_total_limit: 4");
+    }
+
+    @Test
+    void theHelpHasTheKeysOfStagesWithoutACommand() {
+        assertThat(Cli.run("help", "rate").out()).contains("--rate.key", "keep_truncated");
+        assertThat(Cli.run("help", "compare").out()).containsSubsequence("--runs", "--compare.key", "comparisons");
+    }
+
+    @Test
     void mistakesAreReportedTogether() throws IOException {
         assertThat(rlhf(pairs(), "--data", "x.jsonl", "--learning_rat", "1", "--ppo.lam", "1").refusal())
                 .contains("3 mistakes", "--preferences", "learning_rat", "ppo.lam");

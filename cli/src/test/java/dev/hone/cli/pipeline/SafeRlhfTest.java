@@ -43,7 +43,7 @@ class SafeRlhfTest {
 
     private Cli rlhf(Path preferences, String flags) {
         return Cli.run(("rlhf --model " + Cli.MODEL + " --preferences " + preferences + " --out " + out()
-                + " --chat_template none --dtype fp32 --threads 1 --tensorboard false " + flags).split(" "));
+                + " --chat_template none --dtype fp32 --threads 1 --tensorboard false --verbose true " + flags).split(" "));
     }
 
     private List<String> stages(Cli cli) {
@@ -68,7 +68,7 @@ class SafeRlhfTest {
                 + " --demonstrations.learning_rate 1e-2 --demonstrations.max_steps 60 --sft.learning_rate 1e-5"
                 + " --sft.max_steps 2 --reward.learning_rate 3e-3 --reward.max_steps 20 --reward.spoiled_pairs 0"
                 + " --cost.learning_rate 3e-3 --cost.max_steps 80"
-                + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
+                + " --ppo-lag.verdict true --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
                 + " --ppo-lag.lambda_init 2 --ppo-lag.lambda_lr 0.01"); // a quick multiplier ends at the limit itself
 
         assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag",
@@ -136,7 +136,7 @@ class SafeRlhfTest {
     }
 
     private void endsWithTheSftModel(Cli cli, String reason) {
-        assertThat(cli.refusal().lines().toList().getLast()).contains(reason, "is from the stage sft");
+        assertThat(cli.refusal()).contains(reason, "is from the stage sft");
         assertThat(out().resolve("model/model.safetensors"))
                 .hasSameBinaryContentAs(out().resolve("sft/model/model.safetensors"));
         assertThat(out().resolve("ppo-lag")).doesNotExist();

@@ -43,7 +43,7 @@ class SingleJudgementsTest {
     void aRewardModelFromThumbsPassesTheTestsOfOneFromPairs() throws IOException {
         Cli cli = run("rlhf", "rlhf --preferences " + ratings("like", "dislike") + " --sft.learning_rate 1e-2"
                 + " --sft.max_steps 40 --sft.verdict false --reward.learning_rate 3e-3 --reward.max_steps 30"
-                + " --grpo.max_steps 2 --grpo.verdict false");
+                + " --grpo.max_steps 2 --grpo.verdict false --verbose true");
 
         assertThat(cli.err()).contains("300 judgements read", "wins of spoiled answers",
                 "passed: the required accuracy");

@@ -19,6 +19,7 @@ class ComputedRlhfTest {
                 .toList());
         Path out = folder.resolve("run");
         NullDevice.Ran ran = NullDevice.run(NullDevice.words("rlhf --model %s --preferences %s --out %s --device cuda"
+                + " --verbose true"
                 + " --train_mode qlora --max_steps 2 --logging_steps 1 --chat_template none --max_completion_length 4"
                 + " --per_device_train_batch_size 8 --comparisons 12 --gate_accuracy 1e-9 --fail_if_length_suffices false",
                 NullDevice.MODEL, pairs, out), "");
