@@ -51,10 +51,8 @@ public final class Failure {
                     + " doctor.");
         }
         if (traces) { cause.printStackTrace(err); }
-        return exitCode();
+        return cause instanceof LostPeerException ? RankProcess.LOST_PEER : isMistake() ? 2 : 1;
     }
-
-    public int exitCode() { return cause instanceof LostPeerException ? RankProcess.LOST_PEER : isMistake() ? 2 : 1; }
 
     private boolean isOutOfMemory() { return cause instanceof OutOfMemoryError || OutOfMemory.caused(cause); }
 

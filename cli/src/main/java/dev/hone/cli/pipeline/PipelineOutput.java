@@ -10,6 +10,7 @@ import dev.hone.config.UrlKeys;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notices;
 import dev.hone.eval.GateException;
+import dev.hone.model.ModelException;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.io.Results;
@@ -20,7 +21,6 @@ import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.result.StageResult;
 import dev.hone.pipeline.resume.PipelineState;
-import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.choice.TrainingChoice;
@@ -77,7 +77,8 @@ public final class PipelineOutput implements Pipeline.Listener {
 
     @Override public void failed(PipelineStage stage, Throwable failure) {
         failed = Optional.of(stage);
-        refusedByGate = stage.kind() instanceof Gate && failure instanceof GateException;
+        refusedByGate = (failure instanceof GateException || failure instanceof ModelException)
+                && Files.exists(stage.folder().resolve("gate.json"));
         view.stage(title, "failed", false);
     }
 
@@ -100,14 +101,15 @@ public final class PipelineOutput implements Pipeline.Listener {
 
     private int lead(Cluster cluster, ToIntFunction<Optional<Cluster>> command) {
         cluster.requireShared(out);
+        int code;
         try {
-            int code = command.applyAsInt(Optional.of(cluster));
-            cluster.exit(code);
-            return code;
+            code = command.applyAsInt(Optional.of(cluster));
         } catch (RuntimeException | Error failure) {
-            cluster.exit(new Failure(failure).exitCode());
-            throw failure;
+            code = new Failure(failure).report(terminal.err(), System.getenv());
         }
+        terminal.out().flush(); // Slurm kills this process as soon as another one exits
+        cluster.exit(code);
+        return code;
     }
 
     private int follow(Cluster cluster) {
@@ -143,7 +145,7 @@ public final class PipelineOutput implements Pipeline.Listener {
             advise("after correcting that, continue", failed, Map.of(refusedByGate ? "overwrite" : remedy, true));
             failed.filter(_ -> refusedByGate).map(PipelineStage::name).ifPresent(gate -> advise(
                     "or accept this reward model", failed, Map.of("resume", true, gate + ".gate_accuracy", "0.001",
-                            gate + ".fail_if_length_suffices", false)));
+                            gate + ".fail_if_length_suffices", false, gate + ".fail_if_exploitable", false)));
             return code;
         }
     }
