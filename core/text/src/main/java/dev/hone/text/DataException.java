@@ -20,6 +20,10 @@ public class DataException extends HoneException {
         return error;
     }
 
+    /** Whether other names of columns can fix this error. */
+    @Internal
+    public boolean concernsColumns() { return !columnRemedy.isEmpty(); }
+
     /** The message for a user who names columns in another way than by settings. */
     @Internal
     public String withColumnRemedy(String remedy) {

@@ -24,6 +24,7 @@ public final class RlhfChecks {
     static List<Problem> problems(RlhfSettings settings, RlhfFunctions functions) {
         List<Problem> problems = new ArrayList<>();
         for (Runnable check : List.<Runnable>of(() -> inputs(settings), () -> rounds(settings),
+                () -> new RatingTeam(settings).require(), () -> previous(settings),
                 () -> Rater.of(settings.rater(), functions.rater()), () -> rules(settings, functions))) {
             try {
                 check.run();
@@ -58,6 +59,16 @@ public final class RlhfChecks {
                         settings.rewardBase().map(Path::toString).orElse(""),
                         "no value with reward_model or rater_as_reward", "No reward model is trained: remove one flag.")
                 .done();
+    }
+
+    private static void previous(RlhfSettings settings) {
+        settings.previous().ifPresent(run -> new Checks()
+                .require(new RatedRun(run).exists(), "previous", run, "the --out of an earlier hone rlhf")
+                .require(!run.toAbsolutePath().normalize().equals(settings.out().toAbsolutePath().normalize()), "out",
+                        run, "another folder than previous", "Each round has a folder of its own.")
+                .require(settings.ratingRounds() > 0, "previous", run, "no value without rounds of ratings",
+                        "Add --rater, and remove reward_model and rater_as_reward.")
+                .done());
     }
 
     private static void rounds(RlhfSettings settings) {

@@ -7,6 +7,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
@@ -25,12 +26,14 @@ import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
 import dev.hone.train.data.CallArguments;
 import dev.hone.train.data.HeldOutPrompts;
+import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
+import dev.hone.train.verdict.CheckBudget;
 
 /**
  * The data of {@code hone rlhf}, divided into the files of its stages.
@@ -81,6 +84,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
 
         HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, labelled, false), preferences.pairs(), singles);
         if (settings.dividesPrompts()) { drawn = drawn.and(heldOut(settings, prompts.orElseThrow())); }
+        Optional<RatedRun> begun = Optional.of(new RatedRun(settings.out())).filter(run -> run.keepsSplit(settings));
+        drawn = continued(drawn, settings, begun, prompts.orElseGet(preferences::rows));
         HeldOutPrompts heldOut = earlier
                 ? drawn
                 : drawn.exceptGreetingsOf(Preferences.both(preferences.pairs(), singles.answers()))
@@ -90,6 +95,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         report(paired, notes);
         Preferences all = (method.limitsCosts() ? preferences.withSafeAnswers() : preferences).with(paired.pairs());
         StageRows rows = new StageRows(folder, groups, heldOut);
+        begun.map(RatedRun::evaluated).ifPresent(rows::keepEvaluating);
         rows.demonstrations(demonstrations, wholeDialogues);
         if (settings.dividesPrompts()) {
             rows.judgements(all);
@@ -98,6 +104,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
             rows.preferences(all, prompts);
         }
         if (method.limitsCosts()) { rows.safety(all); }
+        settings.previous().ifPresent(run -> addEarlierPairs(rows, run, notes));
         if (settings.needsPairs() && settings.hasSft() && !rows.hasAnswers()) {
             throw new DataException("no answer in " + settings.preferences() + " is preferred to another one, so there"
                     + " is nothing to learn: check the columns and the labels, or give --demonstrations. Answers"
@@ -116,6 +123,30 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle);
     }
 
+    /**
+     * Prompts keep the side that they had in earlier runs, and at this run's last start. That start gives way if it
+     * leaves too few for a comparison, because its models are then trained again.
+     */
+    private static HeldOutPrompts continued(HeldOutPrompts drawn, RlhfSettings settings, Optional<RatedRun> begun,
+            List<Sample> prompts) {
+        Set<UUID> trained = new HashSet<>();
+        Set<UUID> tested = new HashSet<>();
+        for (RatedRun run : RatedRun.before(settings)) {
+            trained.addAll(run.prompts(false));
+            tested.addAll(run.tested(PromptGroups::digest));
+        }
+        return begun.map(run -> {
+            HeldOutPrompts kept = drawn.keeping(run.prompts(false), run.prompts(true));
+            return prompts.stream().filter(kept::contains).count() < CheckBudget.LEAST_ROWS ? kept.and(drawn) : kept;
+        }).orElse(drawn).keeping(trained, tested);
+    }
+
+    private static void addEarlierPairs(StageRows rows, Path run, Consumer<String> notes) {
+        rows.earlierPairs(new RatedRun(run));
+        notes.accept("plan: the ratings of " + run + " add " + rows.count(StageRows.EARLIER)
+                + " pairs for training and " + rows.count(StageRows.heldOut(StageRows.EARLIER)) + " for the gate");
+    }
+
     private static List<String> mainFiles(RlhfSettings settings) {
         return settings.preferences().isEmpty() ? settings.prompts() : settings.preferences();
     }
@@ -127,7 +158,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                     ? Preferences.read(data, labelled, text)
                     : Preferences.readOneKind(data, labelled, text);
         } catch (DataException refused) {
-            if (refused.withColumnRemedy("").equals(refused.getMessage())) { throw refused; }
+            if (!refused.concernsColumns()) { throw refused; }
             throw new DataException("the preferences have no ratings that Hone can find. " + RlhfChecks.WITHOUT_RATINGS
                     + "\n" + refused.getMessage(), refused);
         }
@@ -182,8 +213,10 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     private static HeldOutPrompts heldOut(RlhfSettings settings, List<Sample> prompts) {
         DataSettings split = data(settings, settings.prompts(),
                 Map.of("eval_split", settings.evalSplit().orElse(prompts.size() < LEAST_PROMPTS ? 0 : MOST_HELD_OUT)));
-        return new HeldOutPrompts(prompts, split,
-                all -> settings.evalSplit().isPresent() ? all : Task.heldOutPrompts(all));
+        int forPeople = settings.byPeople() ? CompareStage.comparisons(true) : 0; // each prompt gives them one vote
+        return new HeldOutPrompts(prompts, split, all -> settings.evalSplit().isPresent()
+                ? all
+                : Math.max(Task.heldOutPrompts(all), Math.min(forPeople, (int) (MOST_HELD_OUT * all))));
     }
 
     private static void report(SingleAnswers.Paired singles, Consumer<String> notes) {

@@ -32,11 +32,28 @@ public record RlhfSettings(
                 + RlhfSettings.ROUNDS + ".")
         Optional<Integer> rounds,
         @Setting(doc = "Use an automatic rater as the reward, without rounds and without training a reward model."
-                + " Default: " + RlhfSettings.RATER_AS_REWARD + ".")
+                + " Default: false.")
         Optional<Boolean> raterAsReward,
-        @Setting(doc = "Add SFT on the answers that the rater prefers in the first round. Default: "
-                + RlhfSettings.IMITATE_RATED + ".")
+        @Setting(doc = "Add SFT on the answers that the rater prefers in the first round. Default: in each round in"
+                + " which people have written answers.")
         Optional<Boolean> imitateRated,
+        @Setting(doc = "Folder of the last run. The reward model also learns its ratings, and its held-out prompts stay"
+                + " held out.")
+        Optional<Path> previous,
+        @Setting(value = "false", doc = "Continue with people's ratings so far, instead of waiting for the open ones.")
+        boolean enoughRatings,
+        @Setting(doc = "Text file with guidelines for people. The folder stores them, like the next five settings.")
+        Optional<Path> guidelines,
+        @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1.")
+        Optional<Integer> annotatorsPerRecord,
+        @Setting(doc = "Address of the rating page, such as 0.0.0.0 for the whole network. Default: only this machine.")
+        Optional<String> host,
+        @Setting(min = 0, max = 65535, doc = "Port of the rating page. Default: a free one, which then stays.")
+        Optional<Integer> port,
+        @Setting(doc = "Further host names by which people reach the page.")
+        List<String> allowedHosts,
+        @Setting(doc = "Environment variable with the page's key. Default: HONE_API_KEY, or else a random key.")
+        Optional<String> apiKeyEnv,
         @Setting(names = Setting.Names.MODEL, doc = "Your reward model, which replaces the stage reward. The gate tests it"
                 + " if there are preferences.")
         Optional<Path> rewardModel,
@@ -54,7 +71,7 @@ public record RlhfSettings(
         @Setting(min = 1, doc = "Maximum tokens of an answer in reinforcement learning. Default: room for the preferred answers.")
         Optional<Integer> maxCompletionLength,
         @Setting(above = 0, doc = "Number of pairs whose prompts all stages hold out, or of prompts without pairs; below 1,"
-                + " a share. Default: a fifth of the prompts, and less of large data.")
+                + " a share. Default: a fifth of the prompts, or a third for people, and less of large data.")
         Optional<Double> evalSplit,
         @Setting(doc = "Columns of the preferences by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
@@ -78,15 +95,15 @@ public record RlhfSettings(
         @Setting(value = "false", doc = "Print the whole log, which is also in pipeline.log.")
         boolean verbose) {
     /** The keys that do not determine the pipeline, so each call may change them. */
-    static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose");
+    static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose", "enough_ratings",
+            "guidelines", "annotators_per_record", "host", "port", "allowed_hosts", "api_key_env");
     /** The defaults for a rater. The settings are optional, so that a pipeline's first line has only given values. */
     static final int RATINGS = 600;
     static final int ROUNDS = 1;
-    static final boolean RATER_AS_REWARD = false;
-    static final boolean IMITATE_RATED = false;
 
     public RlhfSettings {
         reward = List.copyOf(reward);
+        allowedHosts = List.copyOf(allowedHosts);
         skip = List.copyOf(skip);
         preferences = List.copyOf(preferences);
         demonstrations = List.copyOf(demonstrations);
@@ -99,11 +116,9 @@ public record RlhfSettings(
     int ratedAnswers() { return ratings.orElse(RATINGS); }
 
     /** Whether the policy learns from the rater's scores directly. */
-    boolean raterRewards() {
-        boolean open = !rater.equals(Rater.PEOPLE) && preferences.isEmpty()
-                && Stream.of(rounds, imitateRated, rewardBase, rewardModel).allMatch(Optional::isEmpty);
-        return !rater.isEmpty() && raterAsReward.orElse(RATER_AS_REWARD && open);
-    }
+    boolean raterRewards() { return !rater.isEmpty() && raterAsReward.orElse(false); }
+
+    public boolean byPeople() { return rater.equals(Rater.PEOPLE); }
 
     boolean trainsRewardModel() { return rewardModel.isEmpty() && !raterRewards(); }
 
@@ -118,7 +133,7 @@ public record RlhfSettings(
     /** An even number. */
     int answersPerRound() { return ratedAnswers() / ratingRounds() / 2 * 2; }
 
-    boolean imitates() { return ratingRounds() > 0 && imitateRated.orElse(IMITATE_RATED); }
+    boolean imitates() { return ratingRounds() > 0 && imitateRated.orElse(false); }
 
     boolean hasSft() { return skip.isEmpty() && !(preferences.isEmpty() && demonstrations.isEmpty()); }
 

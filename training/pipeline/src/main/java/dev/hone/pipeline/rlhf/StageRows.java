@@ -3,6 +3,7 @@ package dev.hone.pipeline.rlhf;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.text.Message;
 import dev.hone.text.RowTexts;
 import dev.hone.text.TokenRules;
@@ -13,6 +14,8 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.HeldOutPrompts;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.RowGroups;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
 
 /**
  * Writes the rows of the stages of RLHF into a folder. Each kind of rows has a file for training, and one for the
@@ -22,6 +25,8 @@ public final class StageRows {
     static final String DEMONSTRATIONS = "demonstrations";
     static final String PREFERRED = "preferred";
     static final String PAIRS = "pairs";
+    /** The rated pairs of earlier runs. */
+    static final String EARLIER = "earlier-pairs";
     static final String SAFETY = "safety";
     static final String PROMPTS = "prompts";
     private static final String HELD_OUT = "-held-out";
@@ -36,6 +41,7 @@ public final class StageRows {
     private final HeldOutPrompts heldOut;
     /** The number of rows in each file that has any. */
     private final Map<String, Integer> counts = new LinkedHashMap<>();
+    private Set<UUID> evaluatedBefore = Set.of();
 
     public StageRows(Path folder, RowGroups groups, HeldOutPrompts heldOut) {
         this.groups = groups;
@@ -104,8 +110,40 @@ public final class StageRows {
 
     /** The policy answers these prompts in each evaluation, so their number is limited. */
     private List<Sample> evaluated(List<Sample> prompts) {
-        return RowList.spaced(prompts.stream().filter(heldOut::contains).toList(),
-                TokenRules.current().countsHeldOutPrompts() ? MOST_EVALUATED : Integer.MAX_VALUE);
+        List<Sample> held = prompts.stream().filter(heldOut::contains).toList();
+        if (held.size() <= MOST_EVALUATED || !TokenRules.current().countsHeldOutPrompts()) { return held; }
+        Predicate<Sample> stays = row -> evaluatedBefore.contains(PromptGroups.digest(row.prompt()));
+        List<Sample> kept = held.stream().filter(stays).toList();
+        return kept.size() >= MOST_EVALUATED
+                ? kept
+                : Preferences.both(kept,
+                        RowList.spaced(held.stream().filter(stays.negate()).toList(), MOST_EVALUATED - kept.size()));
+    }
+
+    /** If too many prompts are held out to evaluate all, these stay, because they can have ratings. */
+    void keepEvaluating(Set<UUID> prompts) { evaluatedBefore = prompts; }
+
+    /** Writes the pairs of an earlier run. Those whose prompt has tested a model stay held out. */
+    void earlierPairs(RatedRun run) {
+        Set<UUID> tested = run.tested(RatedRun::key);
+        run.pairs().stream().collect(Collectors.groupingBy(pair -> {
+            Passage prompt = RatedRun.prompt(pair);
+            return tested.contains(RatedRun.key(prompt)) || holdsOut(new Sample(prompt, List.of(), Map.of()));
+        })).forEach((held, pairs) -> {
+            String name = held ? heldOut(EARLIER) : EARLIER;
+            counts.put(name, pairs.size());
+            Results.replaceRows(folder.resolve(file(name)), pairs.stream().map(this::earlierPair));
+        });
+    }
+
+    /** The keys are sorted at each depth, so that every process writes the same bytes. */
+    private Map<String, Object> earlierPair(JsonNode pair) {
+        Map<String, Object> row = new TreeMap<>();
+        JsonText.MAPPER.readTree(JsonText.MAPPER.writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+                .writeValueAsString(pair)).forEachEntry(row::put);
+        row.keySet().removeIf(column -> !RatingStage.COLUMNS.contains(column) && !column.equals("images"));
+        if (!groups.isEmpty()) { row.putIfAbsent(RowGroups.COLUMN, "earlier runs"); }
+        return row;
     }
 
     /** Writes the pairs of a cost model, after the {@link #preferences}. */

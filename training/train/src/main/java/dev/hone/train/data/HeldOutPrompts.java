@@ -35,6 +35,14 @@ public final class HeldOutPrompts {
         return new HeldOutPrompts(all, greetings);
     }
 
+    /** This draw, with the prompts of an earlier split on their former sides. Both are {@link PromptGroups#digest}s. */
+    public HeldOutPrompts keeping(Set<UUID> trained, Set<UUID> heldOut) {
+        Set<UUID> all = new HashSet<>(prompts);
+        all.removeAll(trained);
+        all.addAll(heldOut);
+        return new HeldOutPrompts(all, greetings);
+    }
+
     /** The same prompts. If one is a greeting among these rows, it does not hold out the dialogues that it begins. */
     public HeldOutPrompts exceptGreetingsOf(List<Sample> rows) {
         Set<UUID> all = new HashSet<>(greetings);
