@@ -111,6 +111,21 @@ class ScorerReadingTest {
         }
     }
 
+    @Test
+    void aTemplateThatRefusesSystemMessagesNamesTheSetting() throws IOException {
+        Path folder = copy(Golden.path("scorers", "chat"), temporary);
+        Files.writeString(folder.resolve("chat_template.jinja"), "{% for m in messages %}{% if m.role == 'system' %}"
+                + "{{ raise_exception('no such role') }}{% endif %}{{ m.role }}:{{ m.content }}</s>{% endfor %}");
+        Sample row = row("a", Message.system("s"), Message.user("Q"));
+        try (RewardModel model = load(folder)) {
+            assertThatThrownBy(() -> encoder(model, folder).encode(row, DataKind.GRADED))
+                    .hasMessageContainingAll("no such role", "system_prompts=false");
+        }
+        try (RewardModel model = load(folder).reading(ScorerReading.of(folder, "", Map.of("system_prompts", "false")))) {
+            assertThat(encoder(model, folder).encode(row, DataKind.GRADED).sequences()).hasSize(1);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"LlamaRewardModel, false", "MeanForSequenceClassification, false", "Judge, false", "code.Own, true"})
     void warnsOnceOfACustomClassWithStandardTensors(String name, boolean mapped) throws IOException {

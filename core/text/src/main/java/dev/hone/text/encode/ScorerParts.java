@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.TemplateException;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.PartsEncoder.Parts;
@@ -31,11 +32,7 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
     /** The texts that the model reads. */
     Sample texts(Sample given) {
         observer.accept(given);
-        Sample sample = given;
-        if (!input.systemPrompts() && sample.prompt() instanceof Passage.Dialogue prompt) {
-            sample = sample.withPrompt(
-                    prompt.with(prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList()));
-        }
+        Sample sample = input.systemPrompts() ? given : withoutSystem(given);
         if (input.format() != Format.TEMPLATE) { sample = map(sample, each -> new Passage.Plain(each.text())); }
         if (parts.renderer() == null && parts.plain().trailing().length > 0) {
             sample = map(sample, ScorerParts::joined);
@@ -79,8 +76,24 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
 
     /** @param sample a result of {@link #texts} */
     Parts encode(Sample sample) {
-        Parts joined = inFormat(sample);
-        return new Parts(begun(joined.prompt()), joined.answers().stream().map(this::ended).toList(), false);
+        try {
+            Parts joined = inFormat(sample);
+            return new Parts(begun(joined.prompt()), joined.answers().stream().map(this::ended).toList(), false);
+        } catch (TemplateException refused) {
+            Sample reduced = withoutSystem(sample);
+            if (reduced.prompt().equals(sample.prompt())) { throw refused; }
+            inFormat(reduced); // throws if the template has another reason
+            throw new TemplateException("the scorer's chat template refuses the system message. Leave it out with "
+                    + ScorerInput.KEY + " system_prompts=false. For --reward_model, add \"scorer_input\":"
+                    + " {\"system_prompts\": false} to its config.json. " + refused.getMessage(), refused);
+        }
+    }
+
+    private static Sample withoutSystem(Sample sample) {
+        return sample.prompt() instanceof Passage.Dialogue prompt
+                ? sample.withPrompt(
+                        prompt.with(prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList()))
+                : sample;
     }
 
     private Parts inFormat(Sample sample) {
