@@ -82,7 +82,7 @@ record RatedRun(Path out) {
         return digests;
     }
 
-    private static void read(Path file, Consumer<JsonNode> rows) {
+    static void read(Path file, Consumer<JsonNode> rows) {
         try (LogReader log = new LogReader(file)) {
             log.forEach(rows);
         } catch (IOException failure) {

@@ -163,6 +163,12 @@ public record RatingFolder(Path path) {
                 && Set.copyOf(read(finishFile(), row -> row.path("id").asString(""))).containsAll(ids(asked()));
     }
 
+    /** Whether people have written an answer to a prompt that is not held out. */
+    public boolean hasDemonstrations() {
+        return rankings(read(file(), row -> row).stream().filter(row -> !row.path(HELD_OUT).asBoolean(false))
+                .map(AnswerSet::of).toList()).stream().anyMatch(each -> !each.written().isEmpty());
+    }
+
     /** Why the ratings so far cannot give a result; empty if they can, or if nothing is left to rate. */
     public Optional<String> tooFew() {
         if (open() == 0) { return Optional.empty(); }

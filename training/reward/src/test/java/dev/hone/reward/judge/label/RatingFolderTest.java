@@ -8,6 +8,7 @@ import dev.hone.reward.judge.label.Ranking.State;
 import dev.hone.text.Message;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.RatingRules;
 import dev.hone.text.annotation.SyncedLog;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -37,6 +38,27 @@ class RatingFolderTest {
                     place < 0 ? List.of() : List.of(List.of(place), List.of(1 - place)), place < 0, "", List.of(), 1)
                     .json("rank", "", List.of()));
         }
+    }
+
+    @Test
+    void aTeamCanStopEarlyUntilFurtherAnswersAreAsked() {
+        List<AnswerSet> sets = IntStream.range(0, 9).mapToObj(i -> set("prompt " + i, "a", "b")).toList();
+        RatingFolder ratings = new RatingFolder(folder);
+        new RatingRules(2, "").write(folder);
+        ratings.ask(sets.subList(0, 8));
+        sets.subList(0, 5).forEach(set -> rate(set, "ada", Judgement.State.DONE, "a"));
+        rate(sets.getFirst(), "bob", Judgement.State.DONE, "a");
+        assertThat(ratings.open()).isEqualTo(7);
+        assertThat(ratings.screens()).hasSize(10);
+        assertThat(ratings.tooFew()).get().asString().contains("so far: 5");
+
+        rate(sets.get(5), "bob", Judgement.State.DONE, "b");
+        assertThat(ratings.tooFew()).isEmpty();
+        ratings.finish();
+        ratings.ask(sets.subList(0, 8).reversed());
+        assertThat(ratings.open()).isZero();
+        ratings.ask(sets);
+        assertThat(ratings.open()).isEqualTo(8);
     }
 
     @Test
