@@ -53,6 +53,7 @@ class ReleasedRunsTest {
     void laterRunsEndWithTheStoredWeights(String name, String data, String command) throws IOException {
         resume("0714b485/" + name, data, command);
         resume("f3661ea5/" + name, data, command);
+        resume("2d411023/" + name, data, command);
     }
 
     private void resume(String name, String data, String command) throws IOException {
@@ -84,7 +85,8 @@ class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished", "f3661ea5/encoder-finished"})
+    @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished", "f3661ea5/encoder-finished",
+            "2d411023/encoder-finished"})
     void aClassifierGivesItsStoredScores(String name) throws IOException {
         Path stored = stored(name);
         Path run = stored.resolve(name);
