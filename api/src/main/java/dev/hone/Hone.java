@@ -1,11 +1,14 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.config.io.Log;
+import dev.hone.pipeline.rlhf.RatingTeam;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
-import dev.hone.serve.pages.PageServer;
+import dev.hone.serve.pages.RunPage;
 
 /**
  * Trains, evaluates and opens language models. Each training method has a builder with the settings of its command.
@@ -118,16 +121,19 @@ public final class Hone {
     public static RlhfBuilder rlhf(Path model) { return rlhf(model.toString()); }
 
     /**
-     * Serves the annotation page for a run that waits for ratings, until people have rated all answers.
+     * Serves the annotation page for a run that waits for ratings, until people finish the round.
      *
-     * @param link receives the address of the page, which logs one browser in
+     * @param link receives the address of the page, which logs browsers in
      * @return whether the run can now be resumed; false if it was not waiting, or if this thread is interrupted
      */
     public static boolean collectRatings(Path run, Consumer<URI> link) {
         Optional<RatingFolder> folder = RatingFolder.waiting(run);
         if (folder.isEmpty()) { return false; }
-        try (Annotation annotation = Annotation.of(folder.get(), Log.NOTICES)) {
-            return PageServer.of(annotation).serve(link, Log.NOTICES, annotation::isComplete);
+        ServerSettings server = Config.with(RunPage.stored(folder.get()), RatingTeam.address(run));
+        try (RunPage page = RunPage.open(folder.get(), server, Log.NOTICES)) {
+            boolean ended = page.collect(() -> Annotation.of(folder.get(), Log.NOTICES), link, () -> false);
+            if (ended) { page.end(folder.get()); }
+            return ended;
         }
     }
 

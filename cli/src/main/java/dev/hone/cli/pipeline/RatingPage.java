@@ -1,31 +1,78 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+import dev.hone.cli.Heartbeat;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
+import dev.hone.pipeline.result.PipelineRun;
+import dev.hone.pipeline.rlhf.RatingTeam;
+import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
-import dev.hone.serve.pages.PageServer;
+import dev.hone.serve.pages.RunPage;
 
-/** Opens the annotation page for a pipeline that waits for people's ratings. */
-final class RatingPage {
-    private RatingPage() {}
+/** Serves the rating page during the whole {@code hone rlhf}: in a terminal, or if the run has a host or a port. */
+final class RatingPage implements AutoCloseable {
+    private final RlhfSettings settings;
+    private final Terminal terminal;
+    private final ServerSettings server;
+    private final boolean hasAddress;
+    private Optional<RunPage> page = Optional.empty();
+    private String ending = "The run has failed. Its terminal shows the cause.";
 
-    /**
-     * Serves the page in an interactive terminal, until all answers are rated or until Ctrl-C.
-     *
-     * @return whether the pipeline was waiting and can now be resumed
-     */
-    static boolean collect(Path out, Terminal terminal) {
-        Optional<RatingFolder> folder = terminal.interactive() ? RatingFolder.waiting(out) : Optional.empty();
-        if (folder.isEmpty()) { return false; }
-        try (Annotation annotation = Annotation.of(folder.get(), terminal::note)) {
-            terminal.note("The run continues when all answers are rated. Ctrl-C ends it, and keeps the ratings.");
-            return PageServer.of(annotation).serve("rate the answers", terminal::note, annotation::isComplete) == 0;
+    /** @throws ConfigException if the flags name an address that is not available. The folder then keeps its own. */
+    RatingPage(RlhfSettings settings, Terminal terminal) {
+        this.settings = settings;
+        this.terminal = terminal;
+        Map<String, Object> address = new RatingTeam(settings).address();
+        this.hasAddress = address.containsKey("host") || address.containsKey("port");
+        address.putIfAbsent("port", 0);
+        this.server = ConfigReader.record(ServerSettings.class, address);
+        if (hasAddress) { open(); }
+    }
+
+    private void open() {
+        if (page.isEmpty() && settings.byPeople() && !settings.writeOnly()) {
+            page = Optional.of(RunPage.open(settings.out(), server, terminal::note));
+        }
+    }
+
+    /** Continues the pipeline each time that people have rated its answers. */
+    PipelineRun run(Supplier<PipelineRun> pipeline, BooleanSupplier stop) {
+        if (terminal.interactive()) { open(); }
+        PipelineRun run = pipeline.get();
+        while (run.waiting().isPresent() && collect(stop)) { run = pipeline.get(); }
+        ending = run.stopped().isPresent()
+                ? "The ratings are stored. This page continues when the run is resumed."
+                : run.verdict().lines().getFirst();
+        return run;
+    }
+
+    private boolean collect(BooleanSupplier stop) {
+        Optional<RatingFolder> folder = RatingFolder.waiting(settings.out());
+        if (folder.isEmpty()) { return true; }
+        if (page.isEmpty()) {
+            terminal.note("the command below serves the page at " + RunPage.link(settings.out(), server));
+            return false;
+        }
+        RunPage open = page.get();
+        try {
+            return Heartbeat.pausedDuring(terminal, () -> open.collect(() -> Annotation.of(folder.get(), terminal::note),
+                    link -> terminal.note("rate the answers: " + link), stop));
         } catch (ConfigException refused) { // usually the board or hone annotate already serves these answers
             Notice.warning("annotation", "the page cannot open here: " + refused.getMessage()).sendTo(terminal::note);
             return false;
         }
+    }
+
+    @Override public void close() {
+        page.ifPresent(open -> {
+            try (open) {
+                open.end(ending);
+            }
+        });
     }
 }

@@ -5,7 +5,9 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.result.PipelineRun;
+import dev.hone.pipeline.rlhf.NextRound;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfSettings;
 
@@ -27,26 +29,26 @@ public final class RlhfCommand extends Command {
         RlhfSettings settings = named.get(RlhfSettings.class);
         PipelineOutput output = new PipelineOutput(terminal, settings.out(), call.words(),
                 settings.verbose() || settings.writeOnly());
-        Rlhf rlhf = new Rlhf(named, StageFlags.parse(words, reader()), call.commands().stages(), output.notes());
+        Overrides flags = StageFlags.parse(words, reader());
+        Rlhf rlhf = new Rlhf(named, flags, call.commands().stages(), output.notes());
         return output.inFirstProcess(cluster -> {
-            rlhf.on(cluster).write();
-            return settings.writeOnly() ? 0 : output.run(stop -> {
-                PipelineRun run = rlhf.run(output, stop);
-                while (run.waiting().isPresent() && RatingPage.collect(settings.out(), terminal)) {
-                    run = rlhf.run(output, stop);
-                }
-                return run;
-            }, RlhfCommand::nextCommands);
+            try (RatingPage page = new RatingPage(settings, terminal)) {
+                rlhf.on(cluster).write();
+                if (settings.writeOnly()) { return 0; }
+                return output.run(stop -> page.run(() -> rlhf.run(output, stop), stop),
+                        run -> nextCommands(run, settings, flags));
+            }
         });
     }
 
-    private static Map<String, List<String>> nextCommands(PipelineRun run) {
+    private static Map<String, List<String>> nextCommands(PipelineRun run, RlhfSettings settings, Overrides flags) {
         String model = run.model().toString();
         Map<String, List<String>> commands = new LinkedHashMap<>();
         commands.put("chat", List.of("chat", "--model", model));
         run.rewardModel().ifPresent(scorer -> commands.put("serve",
                 List.of("serve", "--model", model, "--reward_model", scorer, "--best_of", "6")));
         commands.put("export", List.of("export", "--model", model, "--out", model + ".gguf"));
+        commands.put("next round", NextRound.command(settings, flags.words(), run.model()));
         return commands;
     }
 }

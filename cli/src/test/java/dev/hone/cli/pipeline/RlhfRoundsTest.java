@@ -8,11 +8,7 @@ import dev.hone.cli.main.Main;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.reward.judge.label.AnswerSet;
-import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
-import dev.hone.text.annotation.Item;
-import dev.hone.text.annotation.Judgement;
-import dev.hone.text.data.RowImages;
 import dev.hone.text.data.file.JsonText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +21,8 @@ import tools.jackson.databind.JsonNode;
 class RlhfRoundsTest {
     private static final String RULE = "length(target=40,unit=characters)";
     private static final String SHORT = " --chat_template none --dtype fp32 --threads 1 --tensorboard false --verdict false"
-            + " --per_device_train_batch_size 8 --num_generations 4 --max_completion_length 4 --comparisons 8";
+            + " --per_device_train_batch_size 8 --num_generations 4 --max_completion_length 4 --comparisons 8"
+            + " --answer_temperature 1 --verbose true";
     private static final String GATED = " --max_steps 2 --gate_accuracy 1e-9 --fail_if_length_suffices false";
     /** The untrained model never ends an answer. */
     private static final String RATED = GATED + " --keep_truncated true";
@@ -96,30 +93,20 @@ class RlhfRoundsTest {
     }
 
     /** Runs until people must rate, and ranks the answers alphabetically. Returns the number of new ratings. */
-    private int rateAfter(String flags, String stage) throws IOException {
+    private int rateAfter(String flags, String stage) {
         Cli cli = rlhf(out, flags);
-        assertThat(cli.code()).as(cli.err()).isNotEqualTo(2);
+        assertThat(cli.code()).as(cli.err()).isEqualTo(PipelineOutput.WAITING);
         RatingFolder folder = RatingFolder.waiting(out).orElseThrow();
         assertThat(folder.path()).hasFileName(stage);
         assertThat(cli.err()).contains("hone annotate --out " + folder.path());
-        List<String> lines = folder.rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).map(each -> {
-            Item item = each.set().item();
-            List<List<Integer>> order = item.answers().stream().sorted()
-                    .map(text -> List.of(item.answers().indexOf(text)))
-                    .toList();
-            return RowImages
-                    .line(new Judgement(item.id(), item.id(), "rule", Instant.EPOCH, Judgement.State.DONE, order,
-                            false, "", List.of(), 1).json("rank", "", List.of()));
-        }).toList();
-        Files.write(folder.path().resolve("annotations.jsonl"), lines, StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
-        return lines.size();
+        return RatingTeamTest.rate(out, Integer.MAX_VALUE, "");
     }
 
     @Test
     void peopleRateInTwoRoundsAndNoFlagLosesTheirRatings() throws IOException {
         String flags = prompts + RATED
-                + " --rater people --rounds 2 --grpo.beta 0.2 --grpo-2.max_steps 1 --group_by level";
+                + " --rater people --rounds 2 --grpo.beta 0.2 --grpo-2.max_steps 1 --group_by level"
+                + " --eval_split 16";
         assertThat(rateAfter(flags + " --ratings 120", "rate")).isEqualTo(30);
         assertThat(rateAfter(flags + " --ratings 160 --overwrite", "rate")).isEqualTo(10);
         assertThat(rateAfter(flags + " --ratings 160 --resume", "rate-2")).isEqualTo(40);
@@ -140,7 +127,7 @@ class RlhfRoundsTest {
 
         Path log = out.resolve("ratings/rate/annotations.jsonl");
         String stored = Files.readString(log);
-        rateAfter(flags + " --ratings 40 --seed 5 --overwrite", "rate");
+        assertThat(rateAfter(flags + " --ratings 180 --seed 5 --overwrite", "rate")).isEqualTo(5);
         assertThat(log).content().startsWith(stored);
     }
 
@@ -170,7 +157,7 @@ class RlhfRoundsTest {
         assertThat(rlhf(out, flags + 1).refusal()).contains("below gate_accuracy. Rate more");
         String ratings = Files.readString(out.resolve("ratings/rate/ratings.jsonl"));
         double accuracy = JsonText.MAPPER.readTree(out.resolve("gate/gate.json")).path("accuracy").asDouble();
-        assertThat(rlhf(out, flags + (accuracy + 0.01) + " --resume").refusal()).contains("let the rater judge");
+        assertThat(rlhf(out, flags + (accuracy + 0.01) + " --resume").refusal()).contains("set gate_accuracy lower");
         assertThat(finish(out, flags + accuracy + " --resume")).contains("reward: already done", "judged by the rater");
         assertThat(out.resolve("ratings/rate/ratings.jsonl")).hasContent(ratings);
     }

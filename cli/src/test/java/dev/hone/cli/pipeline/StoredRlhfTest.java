@@ -72,11 +72,12 @@ class StoredRlhfTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0714b485", "f3661ea5"})
+    @ValueSource(strings = {"0714b485", "f3661ea5", "2d411023"})
     void theSameCommandFindsAllStagesDone(String release) throws IOException {
         copy(release + "/rlhf-finished");
         for (Cli cli : List.of(resume(), resume())) { // the first one adds today's digests
-            assertThat(cli.lines()).filteredOn(line -> line.contains("already done")).hasSize(4);
+            assertThat(cli.lines()).filteredOn(line -> line.contains("already done"))
+                    .hasSize(Files.exists(original.resolve("compare")) ? 5 : 4);
         }
         assertThat(out.resolve("model/model.safetensors"))
                 .hasSameBinaryContentAs(original.resolve("model/model.safetensors"));

@@ -20,8 +20,10 @@ import dev.hone.pipeline.plan.PipelineSettings.Part;
 import dev.hone.pipeline.plan.PipelineSettings;
 import dev.hone.pipeline.plan.PipelineSite;
 import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.RemainingPlan;
 import dev.hone.pipeline.plan.StageEstimator;
 import dev.hone.pipeline.rank.Cluster;
+import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.result.PipelineVerdict;
 import dev.hone.pipeline.result.StageResult.State;
@@ -237,6 +239,14 @@ public final class Pipeline {
         budget.spend(result.spent());
         progress.end(result.state().halts() ? result.state().toString() : "done");
         listener.ended(result);
+        if (result.state() == State.WAITING
+                || result.state() == State.RAN && result.stage().kind() instanceof RatingStage) {
+            RemainingPlan rest = RemainingPlan.after(result.stage(), plan,
+                    PipelineSite.local(UnaryOperator.identity(), plan.out(), cluster),
+                    stage -> decisions.get(plan.stages().indexOf(stage)).runs());
+            rest.notices().forEach(notice -> notice.sendTo(notes));
+            progress.replan(rest.seconds());
+        }
     }
 
     /** A comparison also reads the verdicts of its candidates. Repeating it costs no new answers or ratings. */

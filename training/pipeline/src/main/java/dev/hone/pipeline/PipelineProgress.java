@@ -60,7 +60,7 @@ public final class PipelineProgress implements RunListener {
     PipelineProgress(Path out, List<StageDecision> decisions, DoubleSupplier clock) {
         this.out = out;
         this.clock = clock;
-        this.planned = read(out).planned;
+        this.planned = new TreeMap<>(read(out).planned);
         for (StageDecision each : decisions) {
             String state = each.runs() ? "pending" : each.action() == StageDecision.Action.KEEP ? "done" : "skipped";
             parts.put(each.stage().name(),
@@ -80,6 +80,12 @@ public final class PipelineProgress implements RunListener {
         return CheckpointJson.readIfValid(out.resolve(FILE), Stored.class)
                 .filter(stored -> stored.planned != null && stored.stages != null)
                 .orElse(new Stored(List.of(), Optional.empty(), Map.of()));
+    }
+
+    /** Replaces the planned seconds of some stages, between two stages. */
+    synchronized void replan(Map<String, Double> seconds) {
+        planned.putAll(seconds);
+        write("pending");
     }
 
     synchronized void begin(String stage) {

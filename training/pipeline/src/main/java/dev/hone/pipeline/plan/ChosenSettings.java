@@ -14,6 +14,14 @@ public record ChosenSettings(Map<String, Map<String, Object>> stages) {
 
     public void write(Path out) { Results.replace(out.resolve(FILE), this); }
 
+    /** Adds the values of one stage to those in a folder. */
+    public void addTo(Path out, String stage) {
+        Map<String, Map<String, Object>> all = new HashMap<>();
+        Results.read(out.resolve(FILE), ChosenSettings.class).ifPresent(stored -> all.putAll(stored.stages));
+        all.put(stage, stages.getOrDefault(stage, Map.of()));
+        new ChosenSettings(all).write(out);
+    }
+
     /** A stage's settings with their origins. A chosen value that the user has edited keeps its place in the file. */
     public static Config marked(PipelineStage stage) {
         Map<String, Object> chosen = Results.read(stage.folder().resolveSibling(FILE), ChosenSettings.class)

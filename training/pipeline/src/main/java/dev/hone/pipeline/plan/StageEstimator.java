@@ -34,6 +34,7 @@ public final class StageEstimator {
     private final List<String> faults = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
     private Map<String, RunEstimate> measured = Map.of();
+    private Map<String, String> samples = Map.of();
     private Predicate<PipelineStage> merges = ChosenSettings::merges;
     private Optional<StageNeed> merging = Optional.empty();
     /** A policy is expected to answer at the length that the last SFT has taught it. */
@@ -71,6 +72,27 @@ public final class StageEstimator {
         return this;
     }
 
+    /** Reads files with the policy's answers in the place of other files, and expects later answers to be as long. */
+    StageEstimator withSamples(Map<String, String> replacements) {
+        samples = replacements;
+        return this;
+    }
+
+    private Config withSamples(Config config) {
+        Map<String, Object> files = new HashMap<>();
+        config.inputs().forEach((key, names) -> {
+            if (names.stream().anyMatch(samples::containsKey)) {
+                files.put(key, names.stream().map(name -> samples.getOrDefault(name, name)).toList());
+            }
+        });
+        return files.isEmpty() ? config : config.with(files);
+    }
+
+    private Inference shortened(Inference work) {
+        int tokens = samples.isEmpty() ? work.newTokens() : Math.min(work.newTokens(), unwritten.answerTokens());
+        return new Inference(work.model(), work.rows(), work.tokens(), tokens, work.format());
+    }
+
     /**
      * @param runs whether a stage has work to do; the others have their results
      * @throws ConfigException if the settings of a stage conflict with the model that an earlier one will save
@@ -95,7 +117,7 @@ public final class StageEstimator {
     private void add(PipelineStage stage, StandIns standIns) {
         Config config = site.files()
                 .apply(plan.withSavedTemplate(stage,
-                        standIns.applyTo(stage.config(), stage.kind().opensQloraAdapters())));
+                        standIns.applyTo(withSamples(stage.config()), stage.kind().opensQloraAdapters())));
         if (!(stage.kind() instanceof TrainingStage training)) {
             addInferences(stage, stage.kind().inferences(config, unwritten));
             return;
@@ -115,7 +137,7 @@ public final class StageEstimator {
     private void addInferences(PipelineStage stage, List<Inference> inferences) {
         double share = budget.share(stage).values().stream()
                 .mapToDouble(time -> Deadline.duration(time.toString()).toSeconds()).min().orElse(Double.MAX_VALUE);
-        OptionalDouble seconds = time(() -> Math.min(share, inferences.stream().mapToDouble(
+        OptionalDouble seconds = time(() -> Math.min(share, inferences.stream().map(this::shortened).mapToDouble(
                 each -> RunEstimate.fileSeconds(each.model()) + each.seconds(site.hardware(each.model(), 1))).sum()));
         inferences.stream().map(each -> MemoryNeed.of(each, site.hardware(each.model(), 1)))
                 .max(Comparator.comparingDouble(MemoryNeed::least))
@@ -134,6 +156,7 @@ public final class StageEstimator {
         }
         if (run.kind() == MethodKind.REWARD_MODEL && read.isPresent()) {
             int answer = (int) Math.ceil(read.get().answerTokens());
+            if (!samples.isEmpty()) { answerTokens = OptionalDouble.of(answer); }
             unwritten = new RowSize(read.get().heldOutRows() > 0 ? read.get().heldOutRows() : unwritten.rows(),
                     (int) Math.ceil(read.get().promptTokens()) + answer, answer);
         }
@@ -161,7 +184,8 @@ public final class StageEstimator {
 
     private boolean awaitsRows(PipelineStage stage) {
         return plan.stages().stream().anyMatch(other -> stage.uses().contains(other.name())
-                && other.kind().makes() == Stage.Makes.DATA && other.lacksResult());
+                && other.kind().makes() == Stage.Makes.DATA && other.lacksResult()
+                && !samples.containsKey(other.result().toString()));
     }
 
     private boolean reads(PipelineStage stage, RunEstimate limits) {

@@ -23,7 +23,6 @@ record PeopleRater() implements Rater {
     static Optional<List<Ranking>> collect(RatingFolder ratings, Notices notices) {
         int open = ratings.open();
         if (open == 0) { return Optional.of(ratings.rankings()); }
-        notices.accept("plan: people now rate " + RatingWork.of(ratings.screens()).describe());
         notices.accept("the answers to " + open + " prompts need ratings: "
                 + Results.commandLine(ratings.command()));
         return Optional.empty();

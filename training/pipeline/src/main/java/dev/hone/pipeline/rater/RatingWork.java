@@ -15,7 +15,7 @@ public record RatingWork(long screens, double words) {
     private static final Pattern WORD = Pattern
             .compile("[" + UNSPACED + "]{1,2}|\\p{IsThai}{1,5}|[^\\s\\p{IsThai}" + UNSPACED + "]+");
 
-    static RatingWork of(List<AnswerSet> screens) {
+    public static RatingWork of(List<AnswerSet> screens) {
         return new RatingWork(screens.size(), screens.stream().map(AnswerSet::item)
                 .flatMap(item -> Stream.concat(item.prompt().stream().map(Message::content), item.answers().stream()))
                 .mapToLong(RatingWork::words).sum());

@@ -2,7 +2,7 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.config.ConfigWriter;
-import dev.hone.config.UrlKeys;
+import dev.hone.pipeline.rater.Rater;
 import dev.hone.train.choice.TrainingChoice;
 
 /** The command that improves the delivered model of a run with further ratings. */
@@ -13,29 +13,29 @@ public final class NextRound {
     private NextRound() {}
 
     /**
-     * Empty if the run has no rounds of ratings.
+     * The words after {@code hone}. If the run had only preferences, people now rate the model's own answers.
      *
      * @param stageFlags the user's flags for the stages
      * @param model the delivered one
      */
-    public static Optional<List<String>> command(RlhfSettings settings, List<String> stageFlags, Path model) {
-        if (settings.ratingRounds() == 0) { return Optional.empty(); }
+    public static List<String> command(RlhfSettings settings, List<String> stageFlags, Path model) {
         Map<String, Object> values = ConfigWriter.toMap(settings);
         RlhfSettings.OF_CALL.forEach(values::remove);
         Stream.of("demonstrations", "prompt_field", "completion_field").forEach(values::remove);
         values.putAll(Map.of("model", model.toString(), "out", next(settings.out()).toString(), "skip",
                 settings.preferences().isEmpty() ? "" : RlhfStages.SFT));
         values.put("previous", settings.out().toString());
+        if (settings.needsPairs()) { values.put("rater", Rater.PEOPLE); }
         values.values().removeAll(List.of("", List.of(), Map.of()));
         values.entrySet().removeIf(each -> each.getValue().equals(false) && !each.getKey().equals("imitate_rated"));
-        List<String> words = new ArrayList<>(List.of("hone", "rlhf"));
+        List<String> words = new ArrayList<>(List.of("rlhf"));
         words.addAll(TrainingChoice.flags(values));
         boolean kept = true;
         for (String word : stageFlags) {
             if (word.startsWith("--")) { kept = !OF_SFT.matcher(word).matches(); }
             if (kept) { words.add(word); }
         }
-        return Optional.of(words.stream().map(UrlKeys::masked).toList());
+        return words;
     }
 
     private static Path next(Path out) {

@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
-import dev.hone.pipeline.CommandHeading;
-import dev.hone.pipeline.PipelineFile;
+import dev.hone.pipeline.plan.CommandHeading;
+import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.rater.RoundPair;
@@ -116,9 +116,23 @@ record RatedRun(Path out) {
                 .toList();
     }
 
+    /** Whether a round waits for its training with answers that people have written. */
+    boolean awaitsImitation(String round) {
+        Path stage = out.resolve(round);
+        RatingFolder folder = new RatingFolder(RatingFolder.ofStage(stage));
+        return (Files.exists(stage.resolve(RatingStage.UNRATED)) || !Files.exists(stage.resolve(Stage.ROWS)))
+                && folder.hasDemonstrations() && folder.open() == 0;
+    }
+
+    boolean hasStage(String name) { return stages().anyMatch(stage -> stage.text("name").equals(Optional.of(name))); }
+
+    private Stream<Section> stages() {
+        Path file = out.resolve("pipeline.yaml");
+        return Files.exists(file) ? new PipelineFile(file).relative().sections().stream() : Stream.empty();
+    }
+
     private Stream<Section> rounds() {
-        return new PipelineFile(out.resolve("pipeline.yaml")).relative().sections().stream()
-                .filter(stage -> stage.text("command").equals(Optional.of("rate")));
+        return stages().filter(stage -> stage.text("command").equals(Optional.of("rate")));
     }
 
     /** The answers that this run and those before it have asked for. */
@@ -133,7 +147,7 @@ record RatedRun(Path out) {
      *
      * @param retrains whether the compared models would be replaced
      */
-    Optional<String> unusedRatings(RlhfSettings settings, StageRows rows, boolean retrains) {
+    Optional<String> unusedRatings(RlhfSettings settings, StageRows rows, BooleanSupplier retrains) {
         List<RatingFolder> folders = RatingFolder.all(out);
         if (folders.isEmpty()) { return Optional.empty(); }
         List<String> sides = List.of(StageRows.PROMPTS, StageRows.heldOut(StageRows.PROMPTS));
@@ -145,7 +159,7 @@ record RatedRun(Path out) {
             Matcher round = ROUND.matcher(stage);
             boolean ends = !settings.byPeople() || round.matches()
                     && Integer.parseInt(Objects.requireNonNullElse(round.group(1), "1")) > settings.ratingRounds();
-            boolean replaced = !round.matches() && retrains;
+            boolean replaced = !round.matches() && retrains.getAsBoolean();
             int lost = folder.count(folder.asked().stream()
                     .filter(set -> ends || replaced || gone.contains(RoundPair.key(set.prompt()))).toList());
             if (lost == 0) { continue; }

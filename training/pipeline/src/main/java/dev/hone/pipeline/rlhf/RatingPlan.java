@@ -2,6 +2,7 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.rater.RatingWork;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.CheckBudget;
@@ -53,14 +54,14 @@ record RatingPlan(RlhfSettings settings, StageRows rows, int answerTokens, int c
                 .filter(words -> words > 0 && words < limit).findFirst().orElse(limit);
         RatingWork work = new RatingWork((long) raters * (pairs() + compared()),
                 raters * (pairs() * (prompt + 2 * answer) + compared() * (prompt + models * answer)));
-        List<Notice> lines = new ArrayList<>(List.of(Notice.info("plan: people rate up to " + work.describe()),
-                Notice.info(String.format(Locale.ROOT, "plan: that assumes %,d pairs, %,d comparisons and answers of"
-                        + " %,.0f words%s", pairs(), compared(), answer, answer < limit ? "" : ", their limit"))));
+        List<String> lines = new ArrayList<>(List.of("people rate up to " + work.describe(),
+                String.format(Locale.ROOT, "that assumes %,d pairs, %,d comparisons and answers of %,.0f words%s",
+                        pairs(), compared(), answer, answer < limit ? "" : ", their limit")));
         if (work.seconds() > LONG_SECONDS) {
-            lines.add(Notice.info("plan: for less rating, lower " + (pairs() > 0 ? "--ratings" : "--comparisons")
-                    + (raters > 1 ? " or --annotators_per_record" : "") + ", or ask for brevity in --system_prompt"));
+            lines.add("for less rating, lower " + (pairs() > 0 ? "--ratings" : "--comparisons")
+                    + (raters > 1 ? " or --annotators_per_record" : "") + ", or ask for brevity in --system_prompt");
         }
-        return lines;
+        return lines.stream().map(line -> PipelineEstimate.summary("plan: " + line)).toList();
     }
 
     private OptionalDouble words(String kind, Function<JsonNode, String> text) {

@@ -21,12 +21,14 @@ import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.CommandHeading;
 import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.plan.PipelineFit;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineSettings;
 import dev.hone.pipeline.plan.PipelineSite;
 import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.plan.RemainingPlan;
 import dev.hone.pipeline.plan.StandIns;
 import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.result.PipelineRun;
@@ -143,6 +145,7 @@ public final class Rlhf {
                 if (!Files.exists(file()) || settings.overwrite()) {
                     create(local);
                 } else if (!continues(local)) { throw otherTask(local); }
+                new RatingTeam(settings).store(notes);
             } finally {
                 HubFolder.remove(newRows());
             }
@@ -204,6 +207,7 @@ public final class Rlhf {
             RlhfDraft.Writer writer = task.writer(local, data);
             RlhfDraft draft = writer.on(site);
             draft.notices().forEach(notice -> notice.sendTo(notes));
+            RemainingPlan.advice(draft.estimate()).ifPresent(notice -> notice.sendTo(notes));
             receiver.accept(writer.fit(draft));
         } finally {
             HubFolder.remove(out.resolve(NEW_DATA));
@@ -216,6 +220,7 @@ public final class Rlhf {
         RlhfDraft draft = writer.on(site());
         draft.estimate().notices().forEach(notice -> notice.sendTo(notes));
         draft.notices().forEach(notice -> notice.sendTo(notes));
+        RemainingPlan.advice(draft.estimate()).ifPresent(notice -> notice.sendTo(notes));
         if (settings.writeOnly()) {
             writer.fit(draft).problem().ifPresent(problem -> Notice.warning("memory", problem).sendTo(notes));
         } else {
@@ -232,9 +237,13 @@ public final class Rlhf {
         method = data.method();
         noteObstacle(data.obstacle());
         RlhfDraft draft = fittingDraft(writer(local, data));
+        unusedRatings(data, () -> discarded(draft.content()))
+                .ifPresent(loss -> Notice.warning("ratings", "this change " + loss).sendTo(notes));
         RlhfInputs.remove(settings.out()); // after a crash, it must not describe other rows
         Path kept = settings.out().resolve(DATA);
         RunFiles.createFolder(kept);
+        Stream.of(StageRows.EARLIER, StageRows.heldOut(StageRows.EARLIER)) // the next round would read stale ones
+                .forEach(rows -> RunFiles.remove(kept.resolve(StageRows.file(rows))));
         for (String name : files(data)) {
             Path target = kept.resolve(name);
             AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
@@ -253,6 +262,31 @@ public final class Rlhf {
     private void noteObstacle(Optional<String> found) {
         obstacle = found;
         obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
+    }
+
+    private Optional<String> unusedRatings(RlhfData data, Supplier<Discarded> cost) {
+        return new RatedRun(settings.out()).unusedRatings(settings, data.rows(), () -> !cost.get().isEmpty());
+    }
+
+    /** Keeps the user's comments. */
+    private void updateFile(PipelineFile.Content content) {
+        writeFile(Results.text(file()).lines().skip(1).filter(line -> line.startsWith("#"))
+                .map(comment -> comment + "\n").collect(Collectors.joining()) + content.yaml());
+    }
+
+    private void add(ImitationStage stage) {
+        RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
+        try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
+            try {
+                RlhfDraft draft = writer(local, writeRows(local, List.of(method), _ -> {})).on(site());
+                draft.chosen().addTo(settings.out(), stage.name());
+                updateFile(stage.addTo(file(), draft.content()));
+            } finally {
+                HubFolder.remove(newRows());
+            }
+        }
+        PipelineEstimate.summary("plan: the new stage " + stage.name() + " learns the written and the preferred answers")
+                .sendTo(notes);
     }
 
     private void writeFile(String text) {
@@ -295,8 +329,7 @@ public final class Rlhf {
             Optional<PipelineFile.Content> content = new FileUpdate(RlhfStages.kinds(settings, method), overrides,
                     flags, moved).content(file());
             if (content.isEmpty() || !discarded(content.get()).isEmpty()) { return false; }
-            writeFile(Results.text(file()).lines().skip(1).filter(line -> line.startsWith("#"))
-                    .map(comment -> comment + "\n").collect(Collectors.joining()) + content.get().yaml());
+            updateFile(content.get());
         }
         if (!inputs.equals(stored)) { inputs.get().write(settings.out()); }
         notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
@@ -330,12 +363,14 @@ public final class Rlhf {
     /** Plans the pipeline that {@code overwrite} would write, to name the stages that it would cost. */
     private ConfigException otherTask(RlhfSettings local) {
         Set<String> flags = changedFlags(CommandHeading.read(file()), method);
-        Discarded cost = discarded(writer(local, writeRows(local, methods, _ -> {})).on(site()).content());
+        RlhfData data = writeRows(local, methods, _ -> {});
+        Discarded cost = discarded(writer(local, data).on(site()).content());
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
                 settings.out().toString(),
                 "Continue it with hone pipeline " + file() + " --resume, or choose another --out."
-                        + " --overwrite true replaces it, and discards " + cost.text() + "."));
+                        + " --overwrite true replaces it, and discards " + cost.text()
+                        + unusedRatings(data, () -> cost).map(". It "::concat).orElse("") + "."));
     }
 
     static PipelinePlan plan(Path out, PipelineFile.Content content, List<Stage> kinds) {
@@ -357,6 +392,7 @@ public final class Rlhf {
 
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
+        ImitationStage.missing(settings).ifPresent(this::add);
         PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
         List<String> words = words(method);
         return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)

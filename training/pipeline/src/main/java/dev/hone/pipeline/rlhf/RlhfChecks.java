@@ -66,8 +66,6 @@ public final class RlhfChecks {
                 .require(new RatedRun(run).exists(), "previous", run, "the --out of an earlier hone rlhf")
                 .require(!run.toAbsolutePath().normalize().equals(settings.out().toAbsolutePath().normalize()), "out",
                         run, "another folder than previous", "Each round has a folder of its own.")
-                .require(settings.ratingRounds() > 0, "previous", run, "no value without rounds of ratings",
-                        "Add --rater, and remove reward_model and rater_as_reward.")
                 .done());
     }
 

@@ -8,6 +8,7 @@ import dev.hone.config.io.RowList;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
@@ -143,8 +144,10 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
 
     private static void addEarlierPairs(StageRows rows, Path run, Consumer<String> notes) {
         rows.earlierPairs(new RatedRun(run));
-        notes.accept("plan: the ratings of " + run + " add " + rows.count(StageRows.EARLIER)
-                + " pairs for training and " + rows.count(StageRows.heldOut(StageRows.EARLIER)) + " for the gate");
+        if (rows.count(StageRows.EARLIER) == 0) { return; }
+        PipelineEstimate.summary("plan: the ratings of " + run + " add " + rows.count(StageRows.EARLIER)
+                + " pairs for training and " + rows.count(StageRows.heldOut(StageRows.EARLIER)) + " for the gate")
+                .sendTo(notes);
     }
 
     private static List<String> mainFiles(RlhfSettings settings) {

@@ -92,7 +92,7 @@ public record RlhfSettings(
         boolean resume,
         @Setting(value = "false", doc = "Replace the pipeline in --out. Only stages whose settings or data have changed run again.")
         boolean overwrite,
-        @Setting(value = "false", doc = "Print the whole log, which is also in pipeline.log.")
+        @Setting(value = "false", doc = "Print the whole log instead of writing it to pipeline.log.")
         boolean verbose) {
     /** The keys that do not determine the pipeline, so each call may change them. */
     static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose", "enough_ratings",

@@ -6,7 +6,6 @@ import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.Overrides;
-import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.rater.Rater;
@@ -31,7 +30,7 @@ import dev.hone.train.task.TaskReader;
 record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDraft.Common common) {
     static final String DEMONSTRATIONS = "demonstrations";
     static final String SFT = "sft";
-    private static final String RATE = "rate";
+    static final String RATE = "rate";
     static final String IMITATE = "imitate";
     private static final String REWARD = "reward";
     private static final String COST = "cost";
@@ -44,7 +43,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
             "chat_template_kwargs", "system_prompt");
     private static final List<String> TEMPLATE = List.of("chat_template", "chat_template_kwargs", "system_prompt");
     /** These stages have no verdict, because only the comparison can judge their models. */
-    private static final List<String> UNCHECKED = List.of(DEMONSTRATIONS, IMITATE);
+    private static final String UNCHECKED = DEMONSTRATIONS + "|" + IMITATE + ".*";
 
     /** The possible stages by name. */
     static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
@@ -53,7 +52,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
         for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
             if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage()); }
-            if (settings.imitates()) { kinds.put(IMITATE, training(SFT)); }
+            if (new ImitationStage(settings, round).isPossible()) { kinds.put(name(IMITATE, round), training(SFT)); }
             if (settings.trainsRewardModel()) { kinds.put(name(REWARD, round), training(REWARD)); }
             if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
             if (settings.hasGate(!settings.preferences().isEmpty())) { kinds.put(name(GATE, round), new Gate()); }
@@ -80,12 +79,12 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                 if (!given.keys().contains(key)) { given = given.with(key, replaced, key); }
             }
         }
-        return given.without(given.keys().stream().filter(key -> UNCHECKED.contains(name) && key.contains("verdict"))
+        return given.without(given.keys().stream().filter(key -> name.matches(UNCHECKED) && key.contains("verdict"))
                 .toArray(String[]::new));
     }
 
     /** The first round has no number, so its stages stay finished if the user adds a round. */
-    private static String name(String stage, int round) { return round == 1 ? stage : stage + "-" + round; }
+    static String name(String stage, int round) { return round == 1 ? stage : stage + "-" + round; }
 
     private int rounds() { return data.obstacle().isPresent() ? 0 : Math.max(1, named.ratingRounds()); }
 
@@ -98,11 +97,16 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private Model afterSft() { return hasSft() ? input().trainedIn(SFT) : input(); }
 
     /** The policy of each round starts from this model, because a ruined policy seldom recovers. */
-    private Model start() { return named.imitates() ? afterSft().trainedIn(IMITATE) : afterSft(); }
+    private Model start(int round) {
+        if (round == 0) { return afterSft(); }
+        return imitates(round) ? afterSft().trainedIn(name(IMITATE, round)) : start(round - 1);
+    }
+
+    private boolean imitates(int round) { return new ImitationStage(named, round).isNeeded(); }
 
     private Model rewardBase() {
         return named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
-                .orElseGet(this::start);
+                .orElseGet(() -> start(named.imitates() ? 1 : 0));
     }
 
     private Optional<Model> rewardModel(int round) {
@@ -129,7 +133,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private List<StageDraft> round(int round) {
         List<StageDraft> stages = new ArrayList<>();
         if (named.ratingRounds() > 0) { stages.add(rate(round)); }
-        if (round == 1 && named.imitates()) { stages.add(imitate()); }
+        if (imitates(round)) { stages.add(imitate(round)); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
         if (round == 1 && data.method().limitsCosts()) {
             stages.add(scorer(stage(COST).data(StageRows.SAFETY), false));
@@ -148,8 +152,10 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     /** The stages whose model can be the result, the latest first. */
     List<String> results() {
         List<String> names = new ArrayList<>(hasSft() ? List.of(SFT) : List.of());
-        if (rounds() > 0 && named.imitates()) { names.add(IMITATE); }
-        IntStream.rangeClosed(1, rounds()).forEach(round -> names.add(name(data.method().command(), round)));
+        for (int round = 1; round <= rounds(); round++) {
+            if (imitates(round)) { names.add(name(IMITATE, round)); }
+            names.add(name(data.method().command(), round));
+        }
         return names.reversed();
     }
 
@@ -169,10 +175,13 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     /** Later rounds pair the last policy with its start, because two samples of a collapsed policy would tie. */
     private StageDraft rate(int round) {
         StageDraft stage = sampling(name(RATE, round), StageRows.PROMPTS)
-                .model(round == 1 ? afterSft() : start().trainedIn(name(data.method().command(), round - 1)))
+                .model(round == 1 ? afterSft() : afterSft().trainedIn(name(data.method().command(), round - 1)))
                 .set("rater", named.rater()).set("ratings", named.answersPerRound())
                 .maxCompletionLength(answerTokens());
-        if (round > 1) { stage.model("rival", start()).set("earlier_ratings", (round - 1) * named.answersPerRound()); }
+        if (round > 1) { stage.model("rival", start(round - 1)); }
+        int earlier = named.previous().map(RatedRun::new).map(RatedRun::answers).orElse(0)
+                + (round - 1) * named.answersPerRound();
+        if (earlier > 0) { stage.set("earlier_ratings", earlier); }
         return stage.complete();
     }
 
@@ -192,15 +201,16 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         return stage;
     }
 
-    private StageDraft imitate() {
-        StageDraft stage = stage(IMITATE).model(afterSft()).set("eval_split", 0);
+    private StageDraft imitate(int round) {
+        StageDraft stage = stage(name(IMITATE, round)).model(start(round - 1)).set("eval_split", 0);
         if (data.plain()) { stage.plainText(); }
-        return rated(stage, "data", RatingStage.PREFERRED, 1, 1).choose(new RlhfStage.Sft(named.answersPerRound() / 2));
+        return rated(stage, "data", RatingStage.PREFERRED, round, round)
+                .choose(new RlhfStage.Sft(named.answersPerRound() / 2));
     }
 
     /** Each reward model starts from its base, and learns all pairs so far. */
     private StageDraft reward(int round) {
-        StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS);
+        StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS).data(StageRows.EARLIER);
         if (data.plain() && named.ratingRounds() > 0 && !hasEncoder()) { stage.plainText(); }
         rated(stage, "data", Stage.ROWS, 1, round);
         return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round), named.ratingRounds() > 0);
@@ -218,7 +228,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         boolean few = !named.trainsRewardModel() && data.rows().count(heldOut) < Task.heldOutOf(Task.LEAST_PROMPTS);
         StageDraft stage = stage(name(GATE, round)).rewardModel(rewardModel(round).orElseThrow()).rows("data", heldOut);
         if (few) { stage.rows("data", StageRows.PAIRS); }
-        rated(stage, "data", RatingStage.HELD_OUT, 1, round);
+        rated(stage.rows("data", StageRows.heldOut(StageRows.EARLIER)), "data", RatingStage.HELD_OUT, 1, round);
         rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
         costModel().ifPresent(model -> stage.costModel(model).rows("safety_data", StageRows.heldOut(StageRows.SAFETY)));
         return (named.rater().isEmpty()
@@ -227,7 +237,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     private StageDraft policy(int round) {
-        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).model(start());
+        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).model(start(round));
         rewardModel(round).ifPresent(stage::rewardModel);
         if (stage.gives("reward_model")) {
             Notice.warning("settings", stage.name() + " uses a reward model that no gate tests. Give --reward_model"
@@ -263,10 +273,11 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
         costModel().ifPresent(stage::costModel);
         if (!data.plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
-        rated(stage.rows("preferences", StageRows.PAIRS), "preferences", Stage.ROWS, 1, rounds()).complete();
+        stage.rows("preferences", StageRows.PAIRS).rows("preferences", StageRows.EARLIER);
+        rated(stage, "preferences", Stage.ROWS, 1, rounds()).complete();
         if (!named.rater().isEmpty()) {
-            PipelineEstimate.summary(RatingBudget.plan(named, policy, stage, 1 + results().size(),
-                    data.rows().count(StageRows.PROMPTS))).sendTo(common.notes());
+            RatingBudget.plan(named, policy, stage, 1 + results().size(), data.rows(), answerTokens())
+                    .forEach(notice -> notice.sendTo(common.notes()));
         }
         return stage;
     }
@@ -286,7 +297,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         Predicate<String> exists = other -> other.equals(GATE) ? hasGate() : data.rows().count(StageRows.PREFERRED) > 0;
         StageDraft stage = new StageDraft(name, kind, common, flags(common.overrides(), name, kind, exists, ownTemplate));
         if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
-        if (UNCHECKED.contains(name)) { return stage.set("verdict", false); }
+        if (name.matches(UNCHECKED)) { return stage.set("verdict", false); }
         return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set("verdict_deferred", true) : stage;
     }
 

@@ -1,0 +1,159 @@
+package dev.hone.cli.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.main.Cli;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rlhf.RatingTeam;
+import dev.hone.reward.judge.label.Ranking;
+import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.testkit.Clone;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.RatingRules;
+import dev.hone.text.annotation.SyncedLog;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** People's ratings in {@code hone rlhf}: over changes, rounds and versions. A rule stands in for the people. */
+@Tag("slow")
+class RatingTeamTest {
+    private static final String SHORT = " --chat_template chatml --dtype fp32 --threads 1 --verdict false --max_steps 1"
+            + " --per_device_train_batch_size 8 --num_generations 4 --max_completion_length 4 --keep_truncated true"
+            + " --answer_temperature 1 --learning_rate 0.01 --gate_accuracy 1e-9 --rater people --ratings 40";
+
+    @TempDir
+    Path folder;
+
+    private Path out() { return folder.resolve("run"); }
+
+    private Path prompts(int first, int end) throws IOException {
+        return Files.write(folder.resolve("prompts.txt"), IntStream.range(first, end).mapToObj(i -> "Ask " + i).toList());
+    }
+
+    private Cli rlhf(String flags) {
+        return Cli.run(("rlhf --model " + Cli.MODEL + " --out " + out() + " --prompts " + folder.resolve("prompts.txt")
+                + SHORT + flags).split(" "));
+    }
+
+    private static String printed(Cli cli, int code) {
+        assertThat(cli.code()).as(cli.err()).isEqualTo(code);
+        return cli.err() + cli.out();
+    }
+
+    /** Ranks the answers of the first open screens alphabetically, and returns their number. */
+    static int rate(Path run, int most, String written) {
+        RatingFolder round = RatingFolder.waiting(run).orElseThrow();
+        List<Item> items = round.rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).limit(most)
+                .map(each -> each.set().item()).toList();
+        try (SyncedLog log = SyncedLog.open(new AnnotationFolder(round.path()).judgements(), _ -> {}, _ -> {})) {
+            items.forEach(item -> log.append(new Judgement(item.id(), item.id(), "rule", Instant.EPOCH,
+                    Judgement.State.DONE,
+                    item.answers().stream().sorted().map(text -> List.of(item.answers().indexOf(text))).toList(), false,
+                    written, List.of(), 1).json("rank", "", List.of())));
+        }
+        return items.size();
+    }
+
+    private static List<String> texts(Path run, String file, String column) {
+        return Results.rows(run.resolve(file + ".jsonl"), 1000).stream()
+                .map(row -> row.at("/" + column + "/0/content").asString()).toList();
+    }
+
+    @Test
+    void aTeamWritesAnAnswerStopsEarlyAndStartsTheNextRound() throws IOException {
+        prompts(0, 30);
+        Path guidelines = Files.writeString(folder.resolve("guidelines.txt"), "Be <b>fair</b>.");
+        assertThat(printed(rlhf(" --annotators_per_record 2 --guidelines " + guidelines), PipelineOutput.WAITING))
+                .contains("people rate up to 60 screens", "people now rate 40 screens", "the later stages take")
+                .containsOnlyOnce("http://127.0.0.1").doesNotContain("stopped");
+        rate(out(), 1, "Written.");
+        assertThat(rlhf(" --resume --enough_ratings").refusal()).contains("so far: 1 and 0");
+        rate(out(), 14, "");
+        Path file = out().resolve("pipeline.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst("beta: .*", "beta: 0.125"));
+
+        printed(rlhf(" --resume --enough_ratings"), PipelineOutput.WAITING);
+        assertThat(file).content().contains("beta: 0.125", "stage rate/preferred.jsonl", "model: stage imitate");
+        assertThat(texts(out(), "rate/preferred", "completion")).hasSize(12).contains("Written.");
+        assertThat(out().resolve("imitate/model")).isDirectory();
+        rate(out(), 6, "");
+        String command = printed(rlhf(" --resume --enough_ratings"), 0).lines()
+                .filter(line -> line.startsWith("next round:")).findFirst().orElseThrow();
+
+        prompts(0, 60);
+        printed(Cli.run((command.replaceFirst(".*? hone ", "") + " --write_only").split(" ")), 0);
+        Path next = folder.resolve("run-round-2");
+        List<String> held = texts(next, "data/prompts-held-out", "prompt");
+        assertThat(held).containsAll(texts(out(), "data/prompts-held-out", "prompt"))
+                .doesNotContainAnyElementsOf(texts(out(), "data/prompts", "prompt"));
+        assertThat(texts(next, "data/earlier-pairs", "chosen"))
+                .containsExactlyInAnyOrderElementsOf(texts(out(), "rate/rows", "chosen"));
+        assertThat(texts(next, "data/earlier-pairs-held-out", "prompt")).hasSizeGreaterThan(6).isSubsetOf(held);
+        assertThat(next.resolve("pipeline.yaml")).content().contains("model: " + out().resolve("model"),
+                "data/earlier-pairs.jsonl", "earlier_ratings: 40");
+        assertThat(RatingRules.read(next.resolve("ratings"))).isEqualTo(new RatingRules(2, "Be <b>fair</b>."));
+
+        prompts(100, 130);
+        assertThat(rlhf(" --resume").refusal()).contains("15 of the 15 ratings of the stage rate unused",
+                "6 of the 6 ratings of the stage compare");
+        assertThat(printed(rlhf(" --overwrite --write_only"), 0)).contains("warning: this change leaves 6 of the 6");
+    }
+
+    @Test
+    void aTakenPortAndTooFewRowsAreNamedBeforeAnyStage() throws IOException {
+        Path prompts = prompts(0, 12);
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(rlhf(" --port " + taken.getLocalPort()).refusal()).contains("" + taken.getLocalPort());
+        }
+        assertThat(out().resolve("pipeline.yaml")).doesNotExist();
+        assertThat(printed(rlhf(" --write_only --port 8123"), 0)).contains("4 held-out prompts, so it cannot decide",
+                "20 pairs are too few");
+        printed(rlhf(" --write_only --allowed_hosts team.example"), 0);
+        assertThat(RatingTeam.address(out())).isEqualTo(Map.of("port", 8123, "allowed_hosts", List.of("team.example")));
+        assertThat(Cli.run(("rlhf --model " + Cli.MODEL + " --out " + out() + " --prompts " + prompts
+                + " --rater exact_match --port 8123 --previous " + folder).split(" ")).refusal())
+                .contains("2 mistakes", "Add --rater people");
+    }
+
+    /** Continues a run of the release 2d411023. */
+    private String resumeStored(String name, int code) throws IOException {
+        Path original = Clone.releases().resolve("2d411023").resolve(name);
+        if (!Files.exists(out())) { TinyRlhf.copy(original, Files.createDirectory(out())); }
+        String heading = Files.readAllLines(original.resolve("pipeline.yaml")).getFirst();
+        return printed(Cli.run(Stream.of((heading.replace("# hone ", "") + " --resume").split(" "))
+                .map(word -> word.startsWith("/data/runs/")
+                        ? out().toString()
+                        : word.replace("/data/", Clone.releases() + "/"))
+                .toArray(String[]::new)), code);
+    }
+
+    private void assertSameScreens(String name, String stage, int count) {
+        RatingFolder stored = new RatingFolder(Clone.releases().resolve("2d411023", name, "ratings", stage));
+        assertThat(RatingFolder.waiting(out()).orElseThrow().screens()).hasSize(count)
+                .containsExactlyInAnyOrderElementsOf(stored.screens());
+    }
+
+    @Test
+    void aReleasedRoundAsksOnlyForItsOpenPairs() throws IOException {
+        resumeStored("rlhf-rating", PipelineOutput.WAITING);
+        assertSameScreens("rlhf-rating", "rate", 20);
+        rate(out(), 20, "");
+        resumeStored("rlhf-rating", PipelineOutput.WAITING);
+        assertThat(texts(out(), "rate/rows", "chosen")).containsExactlyInAnyOrderElementsOf(
+                texts(Clone.releases().resolve("2d411023/rlhf-comparing"), "rate/rows", "chosen"));
+        assertThat(out().resolve("grpo/model")).isDirectory();
+    }
+
+    @Test
+    void aReleasedComparisonTrainsNothingAndAsksOnlyForItsOpenPrompts() throws IOException {
+        assertThat(resumeStored("rlhf-comparing", PipelineOutput.WAITING).lines())
+                .filteredOn(line -> line.contains("already done")).hasSize(4);
+        assertSameScreens("rlhf-comparing", "compare", 9);
+        rate(out(), 9, "");
+        assertThat(resumeStored("rlhf-comparing", 0)).contains("by people");
+    }
+}
