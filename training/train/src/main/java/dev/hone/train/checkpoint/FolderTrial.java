@@ -5,9 +5,30 @@ import dev.hone.config.io.AtomicFiles;
 
 /** Tries the file operations that every run needs. Runs work without renaming folders, hard links and locks. */
 record FolderTrial(Path root) {
+    private static final String PREFIX = ".probe-";
+
     /** @throws UncheckedIOException with the first operation that fails */
     void run() {
-        Path folder = root.resolve(".probe-" + UUID.randomUUID());
+        try {
+            runOnce();
+        } catch (UncheckedIOException disturbed) {
+            runOnce(); // the first rank may have taken this trial for a leftover
+        }
+    }
+
+    /** Removes the trials of killed processes. */
+    void clearLeftovers() {
+        for (String name : RunFiles.names(root)) {
+            try {
+                if (name.matches("\\" + PREFIX + "[0-9a-f-]{36}")) { RunFiles.removeTree(root.resolve(name)); }
+            } catch (IOException | UncheckedIOException inUse) {
+                // another rank is running this trial, and removes it
+            }
+        }
+    }
+
+    private void runOnce() {
+        Path folder = root.resolve(PREFIX + UUID.randomUUID());
         AtomicFiles.writing(root, () -> Files.createDirectory(folder));
         try {
             tryFiles(folder.resolve("first"), folder.resolve("second"));

@@ -222,6 +222,7 @@ public record RunFolder(Path root) {
     @Internal
     public void clearLeftovers(Consumer<String> warnings) {
         FolderMove.pendingIn(root).forEach(move -> AtomicFiles.writing(move.target(), move::finish));
+        new FolderTrial(root).clearLeftovers();
         try {
             for (String name : RunFiles.names(root)) {
                 Path leftover = root.resolve(name);

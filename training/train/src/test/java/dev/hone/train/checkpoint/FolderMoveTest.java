@@ -68,6 +68,7 @@ class FolderMoveTest {
     void aKilledDeletionIsFinished() throws IOException {
         fill(target(), "old", FILES.subList(0, 1));
         Files.writeString(journal(), ".\n");
+        fill(root.resolve(".probe-" + UUID.randomUUID()), "", List.of("first"));
         assertThat(steps()).isEmpty();
         restart();
         assertThat(RunFiles.names(root)).containsExactly(CheckpointLock.FILE);
