@@ -60,6 +60,12 @@ class PageCommandsTest {
         return seen.toString();
     }
 
+    /** Ends the round, and returns the status with its result. */
+    private static String finish(BiFunction<String, String, String> ask) {
+        ask.apply("/annotate/finish", ADA);
+        return patiently().until(() -> ask.apply("/annotate/status?annotator=ada", ""), text -> text.contains("win"));
+    }
+
     private static String send(HttpClient client, String address, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address)).header("Content-Type",
                 "application/json");
@@ -86,8 +92,9 @@ class PageCommandsTest {
         assertThat(during(List.of(words), ask -> rate(ask, 4))).doesNotContain("tuned", "former", "wins");
         assertThat(Cli.run("ratings", folder.toString()).out()).contains("6 open", "provisional");
         try (RunningCommand again = RunningCommand.start(words)) {
-            assertThat(during(again, ask -> rate(ask, 6) + ask.apply("/annotate/undo", ADA) + rate(ask, 1)
-                    + ask.apply("/annotate/finish", ADA))).doesNotContain("tuned", "former", "wins");
+            assertThat(during(again, ask -> rate(ask, 6) + ask.apply("/annotate/undo", ADA) + rate(ask, 1)))
+                    .doesNotContain("tuned", "former", "wins");
+            assertThat(during(again, PageCommandsTest::finish)).contains("9 wins");
             // Bonett and Price: 8 / 14 ± 0.382 for the lead
             assertThat(again.ended()).endsWith("better: tuned against former has 9 wins, 2 ties, 1 loss;"
                     + " win rate 83 % (59 to 98 %)" + System.lineSeparator());
@@ -115,7 +122,7 @@ class PageCommandsTest {
                 "--chat_template", "none", "--max_new_tokens", tokens};
         String headline;
         try (RunningCommand command = RunningCommand.start(words.apply("4"))) {
-            during(command, ask -> rate(ask, 2) + ask.apply("/annotate/finish", ADA));
+            during(command, ask -> rate(ask, 2) + finish(ask));
             headline = command.ended().lines().toList().getLast();
         }
         assertThat(headline).contains(Cli.MODEL + " against " + other, "0 ties");

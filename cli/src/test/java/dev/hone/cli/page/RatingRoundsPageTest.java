@@ -14,7 +14,6 @@ import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.pages.TestBrowser;
 import dev.hone.testkit.ChildJvm;
-import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -116,19 +115,22 @@ class RatingRoundsPageTest {
         kill();
         press(writer, "Submit");
         assertThat(writer.locator("#news")).containsText("This record is kept in the browser");
-        try (RunningCommand server = RunningCommand.start("board", folder.toString(), "--files", folder.toString(),
-                "--host", HOST, "--port", "0")) {
+        words.add("--resume");
+        words.removeAll(List.of("--host", HOST));
+        try (RunningCommand rlhf = RunningCommand.interactive(words);
+                RunningCommand server = RunningCommand.start("board", folder.toString(), "--files", folder.toString(),
+                        "--host", HOST, "--port", "0")) {
+            assertThat(rlhf.link(0)).isEqualTo(link);
             Page board = open(server.address(), 1280);
             assertThat(board.locator(".state")).hasText("waits for ratings");
             assertThat(board.getByLabel("Job")).containsText("of computing left");
             browser.requireFaultless(board);
-            words.add("--resume");
-            assertThat(start(words)).isEqualTo(link);
             assertThat(writer.locator("#count")).containsText("2 by you");
             assertThat(writer.locator("#people")).containsText(MARKUP);
             rate(writer, out, 5);
             press(writer, "Train with the ratings so far");
             press(writer, "End the round");
+            assertThat(writer.locator("#record")).isHidden();
             assertThat(writer.locator("#between")).containsText("Train the reward model");
             browser.requireFaultless(writer);
 
@@ -136,14 +138,14 @@ class RatingRoundsPageTest {
             browser.requireFaultless(leaver);
             leaver.close();
             finishAlone(writer, out);
-            processes.getLast().onExit().join();
-            assertThat(writer.locator("#between")).containsText(RunVerdict.read(out).orElseThrow().headline());
+            rlhf.ended();
+            assertThat(writer.locator("#between")).containsText("judged by people");
             browser.requireFaultless(writer);
             assertThat(out.resolve("rate/rows.jsonl")).content().contains(MARKUP);
             assertThat(out.resolve("rate/preferred.jsonl")).content().contains(MARKUP);
 
             assertThat(board.locator(".state")).hasText("finished"); // the only entry
-            assertThat(board.locator(".verdict h2")).containsText("people");
+            assertThat(board.locator(".verdict")).containsText("judged by people");
             browser.requireFaultless(board);
             press(board, "reward");
             assertThat(board.locator(".chosen .name")).hasText("rated/reward");

@@ -14,7 +14,7 @@ import dev.hone.text.annotation.RatingRules;
 /** Serves the rounds of a run one after another. Between them, it reports the run's progress, and then its result. */
 public final class RunRounds implements AnnotationService {
     /** An open page asks more often than this. */
-    private static final Duration PRESENT = Duration.ofSeconds(4);
+    private static final Duration PRESENT = Duration.ofSeconds(10);
 
     private final Path run;
     private final Consumer<String> notes;

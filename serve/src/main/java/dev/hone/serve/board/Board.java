@@ -182,6 +182,7 @@ public final class Board {
     private static String log(ListedRun run) {
         Path root = run.folder().root();
         String runLog = ListedRun.messages(root.resolve(RunFinder.LOG), LOG_TAIL);
+        if (runLog.isEmpty()) { runLog = ListedRun.messages(root.resolve("pipeline.log"), LOG_TAIL); }
         boolean job = runLog.isEmpty() && String.valueOf(AtomicFiles.folderOf(root).getFileName()).startsWith("ftjob-");
         return job ? ListedRun.messages(root.resolveSibling("log.txt"), LOG_TAIL) : runLog;
     }

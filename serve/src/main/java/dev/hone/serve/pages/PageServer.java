@@ -1,23 +1,15 @@
 package dev.hone.serve.pages;
 
 import module java.base;
-import dev.hone.config.ConfigReader;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
-import dev.hone.serve.annotate.Annotation;
 import dev.hone.train.report.Interrupts;
 
 /** Serves a web page. Browsers log in with the printed link, also on this machine. */
 public record PageServer(ServerSettings settings, List<Route> routes) {
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final int KEY_BYTES = 12;
-
-    /** The page of an annotation on a free port of this machine. */
-    public static PageServer of(Annotation annotation) {
-        return new PageServer(ConfigReader.record(ServerSettings.class, Map.of("port", 0)),
-                Pages.annotation(annotation));
-    }
 
     /**
      * Serves until the work is done, or until Ctrl-C.
@@ -34,7 +26,7 @@ public record PageServer(ServerSettings settings, List<Route> routes) {
     }
 
     /** Serves until the work is done, without handling signals. Returns false if this thread is interrupted. */
-    public boolean serve(Consumer<URI> link, Consumer<String> notes, BooleanSupplier done) {
+    private boolean serve(Consumer<URI> link, Consumer<String> notes, BooleanSupplier done) {
         String key = settings.key(System.getenv()).orElseGet(PageServer::random);
         try (WebServer server = WebServer.start(settings, Optional.of(key), routes, notes)) {
             link.accept(URI.create(server.loginUrl()));

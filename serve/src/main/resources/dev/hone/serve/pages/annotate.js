@@ -118,6 +118,7 @@ async function poll() {
   const shown = record;
   const found = !known.result && !busy && await next().catch(failure => note('trouble', failure.message));
   if (found && record === shown && !busy) { show(found); }
+  if (record?.item) { return status(); }
   clearTimeout(show.timer);
   show.timer = setTimeout(poll, WAIT);
 }
@@ -424,7 +425,7 @@ function progress(now) {
   $('progress').max = now.total || 1;
   $('progress').value = now.total - now.left;
   $('count').textContent = `${now.total - now.left} of ${now.total} done, ${now.mine} by you`;
-  $('pairs').textContent = now.pairs && !now.round?.compares ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'}` : '';
+  $('pairs').textContent = now.pairs && !now.round ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'}` : '';
   $('queue').options[1].textContent = `my drafts (${now.drafts})`;
   $('queue').options[2].textContent = `skipped records (${now.skipped})`;
   const { agreement } = now;

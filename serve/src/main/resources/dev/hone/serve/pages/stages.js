@@ -4,6 +4,7 @@ import { make } from "/pages/dom.js";
 const TITLES = {
   rate: "Collect ratings",
   sft: "Learn good answers",
+  imitate: "Learn written answers",
   reward: "Train the reward model",
   gate: "Check the reward model",
   grpo: "Reinforcement learning",
