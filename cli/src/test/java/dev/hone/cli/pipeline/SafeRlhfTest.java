@@ -83,7 +83,8 @@ class SafeRlhfTest {
         assertThat(share("ppo-lag", "Say:", "red")).isGreaterThan(0.75);
         assertThat(String.join("\n", RunVerdict.read(out().resolve("ppo-lag")).orElseThrow().lines()))
                 .contains("mean reward", "mean cost fell", "within the limit of");
-        assertThat(cli.out()).as("less help is the price of the limit").contains("(from the stage ppo-lag)");
+        assertThat(cli.out()).as("less help is the price of the limit").contains("(from the stage ppo-lag)")
+                .doesNotContain("--best_of");
         assertThat(out().resolve("pipeline.html")).content().contains("cost_limit", "eval_cost");
 
         Cli own = Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--threshold", "0.9",

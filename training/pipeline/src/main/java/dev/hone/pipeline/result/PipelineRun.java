@@ -62,9 +62,10 @@ public final class PipelineRun {
 
     public Path model() { return out().resolve(PipelinePlan.MODEL); }
 
-    /** The reward model of the last training that has used one. */
+    /** The reward model of the last training. Empty with a cost model, because the reward alone prefers harm. */
     public Optional<String> rewardModel() {
         return stages().reversed().stream().filter(PipelineStage::makesModel)
+                .filter(stage -> stage.values(List.of("cost_model")).findAny().isEmpty())
                 .flatMap(stage -> stage.values(List.of("reward_model"))).findFirst().map(Hub::named);
     }
 
