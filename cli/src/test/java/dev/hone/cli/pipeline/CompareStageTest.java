@@ -8,7 +8,9 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.eval.judge.RatingSummary;
 import dev.hone.pipeline.Pipeline;
+import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineSettings;
 import dev.hone.pipeline.result.PipelineRun;
@@ -20,6 +22,7 @@ import dev.hone.rollout.GenerationDefaults;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.data.RowImages;
+import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,9 +128,11 @@ class CompareStageTest {
     @Test
     void aRaterJudgesThePicksAndTheTrainingDefersItsVerdict() throws IOException {
         Path mixed = Files.write(folder.resolve("mixed.jsonl"), IntStream.range(0, 40)
-                .mapToObj(i -> "{\"prompt\": \"Say " + i / 5 + ":\", \"completion\": \"" + (i % 5 < 2 ? " red" : " cat") + ".\"}")
+                .mapToObj(i -> RowImages.line(Map.of("prompt", "Say " + i / 5 + ":", "completion", i % 5 < 2
+                        ? " red." : " cat.")))
                 .toList());
-        write("command: sft, max_steps: 60, per_device_train_batch_size: 40, learning_rate: 1e-2, verdict_deferred: true, data: " + mixed,
+        write("command: sft, max_steps: 60, per_device_train_batch_size: 40, learning_rate: 1e-2,"
+                + " verdict_deferred: true, data: " + mixed,
                 "command: reward, max_steps: 15, learning_rate: 3e-3, verdict: false, data: "
                         + rows("pairs", ", \"chosen\": \" red.\", \"rejected\": \" cat.\""),
                 compare("rater: 'regex(red),regex(pattern=\"red|cat\", as=word)', reward_model: stage reward, best_of: 6"));
@@ -140,6 +145,36 @@ class CompareStageTest {
         assertThat(run("--sft.verdict", "true", "--rater", "model(path=" + out.resolve("reward/model") + ")").out())
                 .contains("the reward model would judge its own picks");
         assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).map(Verdict.Check::kind).contains("task");
+    }
+
+    @Test
+    void aDeferredVerdictStillVetoesForgettingAndASecondJudgesLoss() throws IOException {
+        write(teaches("red", ""));
+        assertThat(run().code()).isZero();
+        String input = ", model: " + out.resolve("red/model");
+        out = folder.resolve("second");
+        write(teaches("cat", input).replace("verdict: false", "verdict_deferred: true"),
+                compare("rater: regex(cat)" + input));
+
+        Cli cli = run("--cat.verdict_questions", folder.resolve("red.jsonl").toString());
+        assertThat(cli.out()).as(cli.err()).contains("cat is vetoed, because right general", "(the input model)");
+        assertThat(run("--cat.verdict_judge", "regex(red)").out()).contains("cat is vetoed, because the second judge");
+    }
+
+    @Test
+    void aCandidateKeepsItsSystemPromptAndTheReportShowsWholeDialogues() throws IOException {
+        String turns = "{'role': 'user', 'content': 'Hello'}, {'role': 'assistant', 'content': 'Hi'},"
+                + " {'role': 'user', 'content': 'Say'}";
+        Files.writeString(folder.resolve("prompts.jsonl"), ("{'prompt': [" + turns + "]}").replace('\'', '"'));
+        write(teaches("red", ", chat_template: chatml, system_prompt: Be brief").replace("1e-2", "1e-12"),
+                compare("rater: regex(red), chat_template: chatml"));
+
+        assertThat(run().code()).isZero();
+        ReportPage.Answers shown = Choice.read(out.resolve("compare")).orElseThrow().answers().getFirst();
+        assertThat(shown.prompt()).isEqualTo("user: Hello\n\nassistant: Hi\n\nuser: Say");
+        List<Double> first = Results.rows(out.resolve("compare/samples.cache"), 4).stream()
+                .map(row -> row.at("/logProbs/0").asDouble()).toList();
+        assertThat(Math.abs(first.get(0) - first.get(2))).as("equal weights, but another prompt").isGreaterThan(1e-3);
     }
 
     @Test

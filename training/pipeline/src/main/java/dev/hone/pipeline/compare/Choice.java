@@ -25,8 +25,8 @@ public record Choice(int winner, List<Map<String, String>> matches, List<ReportP
     /** Begins the report with the verdict in plain words, and with the answers. */
     public ReportPage page(Verdict verdict) {
         return verdict.header("Pipeline", switch (verdict.verdict()) {
-            case BETTER -> "The answers are better than before";
-            case MIXED -> "The answers are preferred, but a check failed";
+            case BETTER -> "The new answers are preferred";
+            case MIXED -> "The new answers are preferred, but a check failed";
             case SAME -> "The answers are as good as before";
             case WORSE -> "Training made the answers worse";
             case UNCHECKED -> verdict.isUndecided() ? "No clear difference yet" : "The result is not fully checked";

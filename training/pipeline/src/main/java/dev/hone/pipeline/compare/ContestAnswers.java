@@ -44,7 +44,8 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
     String describe() {
         if (ofSamples) { return "people have rated samples, which can differ from the greedy answers"; }
         return IntStream.range(0, prompts.size()).mapToObj(this::decoding)
-                .map(each -> each.greedy() ? "greedily" : "at temperature " + Advice.format(each.temperature())).distinct()
+                .map(each -> each.greedy() ? "greedily" : "at temperature " + Advice.format(each.temperature()))
+                .distinct()
                 .collect(Collectors.joining(" or ", "the models have answered ", ", as they do in use"));
     }
 
@@ -80,7 +81,8 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
         }
         boolean varies = IntStream.range(0, prompts.size()).anyMatch(model -> !decoding(model).greedy());
         if (varies && !ofSamples && (!settings().byPeople() || settings().comparisons().isPresent())) {
-            IntStream.range(1, MOST_SAMPLES).boxed().flatMap(sample -> heldOut.stream().map(row -> Draw.delivered(row, sample)))
+            IntStream.range(1, MOST_SAMPLES).boxed()
+                    .flatMap(sample -> heldOut.stream().map(row -> Draw.delivered(row, sample)))
                     .limit(settings().ratedAnswers() - heldOut.size()).forEach(draws::add);
         }
         return draws;
@@ -89,13 +91,15 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
     private List<PromptRow> withMore(List<PromptRow> heldOut) {
         List<PromptRow> more = prompts.getFirst().more();
         if (more.isEmpty()) { return heldOut; }
-        Predicate<Sample> trained = Stream.concat(CompareStage.models(config).stream(), settings().rewardModel().stream())
+        Predicate<Sample> trained = Stream.concat(CompareStage.models(config).stream(),
+                settings().rewardModel().stream())
                 .map(model -> TrainedPrompts.of(model, List.of()).has()).reduce(_ -> false, Predicate::or);
         List<PromptRow> all = usable(
                 Stream.concat(heldOut.stream(), more.stream().filter(row -> !trained.test(row.prompt()))).toList());
         int left = heldOut.size() + more.size() - all.size();
         if (left > 0) {
-            Stage.notices(context).notice(Notice.warning("data", left + " of the " + more.size() + " rows of more_prompts"
+            Stage.notices(context).notice(Notice.warning("data", left + " of the " + more.size()
+                    + " rows of more_prompts"
                     + " are left out, because they were trained on, repeat a prompt or are too long"));
         }
         return all;

@@ -10,7 +10,7 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.DataSettings;
 
 /**
- * The prompts of a comparison, as one model reads them. Templates differ, so a prompt's place in its file identifies it.
+ * The prompts of a comparison, as one model reads them. Its place in a file identifies a prompt.
  *
  * @param more the rows of {@code more_prompts}
  */
@@ -18,7 +18,8 @@ record ContestPrompts(PromptText text, List<PromptRow> more, Map<Origin, List<Pr
     /** A stage has saved the pipeline's template with its system prompt, which the setting would replace. */
     static ContestPrompts of(Config config, Path model) {
         CompareSettings settings = config.get(CompareSettings.class);
-        boolean saved = settings.stage(model).isPresent() && !config.get(DataSettings.class).chatTemplate().equals("none");
+        boolean saved = settings.stage(model).isPresent()
+                && !config.get(DataSettings.class).chatTemplate().equals("none");
         Config own = saved ? config.with(Map.of("chat_template", "")) : config;
         PromptText text = AnswerSampler.prompts(own, model);
         List<PromptRow> more = settings.morePrompts().stream()

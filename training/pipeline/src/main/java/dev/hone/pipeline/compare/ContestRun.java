@@ -41,8 +41,9 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         List<Draw> rated = draws.stream().filter(writer::isRated).toList();
         List<AnswerSet> asked = settings().byPeople() ? new RatingFolder(settings().ratings()).asked() : List.of();
         double seconds = looks.extended() ? Double.POSITIVE_INFINITY : settings().seconds();
-        if (!asked.isEmpty() && Double.isFinite(seconds)) { // another limit must not change the prompts that people rate
-            draws = draws.subList(0, asked.size() < rated.size() ? draws.indexOf(rated.get(asked.size())) : draws.size());
+        if (!asked.isEmpty() && Double.isFinite(seconds)) { // another limit must not change people's prompts
+            draws = draws.subList(0, asked.size() < rated.size()
+                    ? draws.indexOf(rated.get(asked.size())) : draws.size());
             seconds = Double.POSITIVE_INFINITY;
         }
         Optional<List<Rater.Group>> written = writer.groups(draws, GENERATING * seconds);
@@ -53,16 +54,20 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
             return run(input, Looks.first(looks.models(), false, looks.limit())); // those ratings are of other models
         }
         looks.write(settings().out());
-        Optional<ContestVerdict> result = rank(groups, select(written.get(), draws, draw -> !draw.isDelivered()), input, looks)
-                .map(contest -> new ContestVerdict(contest, contest.matches(), rater.map(Rater::name).orElseGet(judge::name),
+        Optional<ContestVerdict> result = rank(groups, select(written.get(), draws, draw -> !draw.isDelivered()), input,
+                looks)
+                .map(contest -> new ContestVerdict(contest, contest.matches(),
+                        rater.map(Rater::name).orElseGet(judge::name),
                         CompareStage.groups(config), continuing(contest, writer),
                         List.of(Verdict.Check.of("decoding", Verdict.Status.REMARK, writer.describe()))));
         if (result.isEmpty() || settings().bestOf() == 1) { return result; }
-        return new PickCheck(writer, rater.orElseThrow()).measure(result.get().winner(), rated.subList(0, groups.size()),
+        return new PickCheck(writer, rater.orElseThrow())
+                .measure(result.get().winner(), rated.subList(0, groups.size()),
                 GENERATING * (seconds - (System.nanoTime() - begun) / 1e9)).map(result.get()::with);
     }
 
-    private Optional<Contest> rank(List<Rater.Group> groups, List<Rater.Group> samples, ContestPrompts input, Looks looks) {
+    private Optional<Contest> rank(List<Rater.Group> groups, List<Rater.Group> samples, ContestPrompts input,
+            Looks looks) {
         RatedAnswers earlier = RatedAnswers.read(settings(), config.get(DataSettings.class), input.text().modelText());
         Optional<Set<RewardInput>> harmful = judge.harmful(groups);
         if (harmful.isEmpty()) { return Optional.empty(); }
@@ -77,7 +82,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         if (rankings.isEmpty()) { return Optional.empty(); }
         Looks now = looks.after(rankings.get());
         now.write(settings().out());
-        return Optional.of(new Contest(models, rankings.get(), earlier, harmful.get(), rater.isPresent(), now.repeated()));
+        return Optional.of(new Contest(models, rankings.get(), earlier, harmful.get(), rater.isPresent(),
+                now.repeated()));
     }
 
     /** The flags that continue an undecided comparison. */
@@ -107,18 +113,22 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
 
     /** Whether a model's training had the judge as a reward, or ratings from a stage of this pipeline. */
     private boolean knowsJudge(int model) {
-        StoredManifest run = settings().stage(CompareStage.models(config).get(model)).map(StoredManifest::read).orElse(StoredManifest.NONE);
+        StoredManifest run = settings().stage(CompareStage.models(config).get(model)).map(StoredManifest::read)
+                .orElse(StoredManifest.NONE);
         Optional<Path> scorer = sibling(run.text("reward_model"));
         Stream<String> rules = rater.isPresent() ? Stream.of(settings().rater()) : settings().reward().stream();
         if (run.settings().get("reward") instanceof List<?> own && rules.anyMatch(own::contains)) { return true; }
-        if (rater.isEmpty()) { return scorer.isPresent() && scorer.equals(settings().rewardModel().map(Path::toString).flatMap(this::sibling)); }
+        Optional<Path> judging = settings().rewardModel().map(Path::toString).flatMap(this::sibling);
+        if (rater.isEmpty()) { return scorer.isPresent() && scorer.equals(judging); }
         return !run.text("ratings_folder").isEmpty() || scorer.map(StoredManifest::read).orElse(run).digests().keySet()
-                .stream().flatMap(file -> sibling(file).stream()).map(RatingFolder::ofStage).anyMatch(Files::isDirectory);
+                .stream().flatMap(file -> sibling(file).stream()).map(RatingFolder::ofStage)
+                .anyMatch(Files::isDirectory);
     }
 
     /** The stage with a stored path's file. The pipeline may have moved since. */
     private Optional<Path> sibling(String path) {
-        return Optional.ofNullable(new File(path).getParentFile()).map(folder -> settings().out().resolveSibling(folder.getName()));
+        return Optional.ofNullable(new File(path).getParentFile())
+                .map(folder -> settings().out().resolveSibling(folder.getName()));
     }
 
     private List<Verdict.Check> checks(int model) {

@@ -48,7 +48,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                     SequencedMap<String, String> given = new LinkedHashMap<>();
                     contest.models().stream().filter(model -> !model.equals(winner))
                             .forEach(model -> given.put(column(model), text(model, i)));
-                    given.put(column(winner) + " · your model", text(winner, i)); // the page highlights the last answer
+                    given.put(column(winner) + " · your model", text(winner, i)); // the page highlights the last
                     return new ReportPage.Answers(prompt(i), given);
                 }).toList());
     }
@@ -87,9 +87,10 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         }
         won().ifPresent(match -> addChecks(match, checks));
         checks.addAll(remarks);
-        if (won().isPresent() && model.knowsJudge()) { reason.append("; the same judge has trained ").append(model.name()); }
+        reason.append(winner() > 0 && model.knowsJudge() ? "; the same judge has trained " + model.name() : "");
         return conclude(reason.toString(), checks).with(
-                shown().map(i -> new RunVerdict.Answer(prompt(i), "", text(contest.input(), i), text(model, i))).toList(),
+                shown().map(i -> new RunVerdict.Answer(prompt(i), "", text(contest.input(), i), text(model, i)))
+                        .toList(),
                 Optional.empty());
     }
 
@@ -100,8 +101,10 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             case WORSE -> " is worse than ";
             case NO_DIFFERENCE -> " adds no clear gain to ";
         };
-        return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim()).orElse(relation
-                + match.rival().name() + " (won " + match.count().plain().wins() + ", lost " + match.count().plain().losses() + ")");
+        return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim())
+                .orElse(relation
+                + match.rival().name() + " (won " + match.count().plain().wins() + ", lost "
+                + match.count().plain().losses() + ")");
     }
 
     private void addChecks(Match won, List<Check> checks) {
@@ -138,14 +141,16 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 ? "no stage beats " + kept
                 : claim + objection.map(check -> ", but " + check.claim()).orElse("");
         if (won().isPresent() && checks.getFirst().status() == Status.PASSED) {
-            return Verdict.of(objection.map(check -> check.failed() ? Outcome.MIXED : Outcome.UNCHECKED).orElse(Outcome.BETTER),
+            return Verdict.of(objection.map(check -> check.failed() ? Outcome.MIXED : Outcome.UNCHECKED)
+                    .orElse(Outcome.BETTER),
                     reason, checks, Advice.of("Read some answers before you use the model."
                             + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
         }
         if (count().interval().low() >= 0.5 - MARGIN && count().interval().high() <= 0.5 + MARGIN) {
             return Verdict.of(Outcome.SAME, "no difference that matters; " + reason, checks, retrain);
         }
-        String few = count().prompts() < CheckBudget.LEAST_ROWS ? ", because a decision needs " + CheckBudget.LEAST_ROWS + " prompts" : "";
+        String few = count().prompts() < CheckBudget.LEAST_ROWS ? ", because a decision needs " + CheckBudget.LEAST_ROWS
+                + " prompts" : "";
         return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks,
                 count().plain().ties() == count().prompts() && few.isEmpty() ? retrain : continuing);
     }

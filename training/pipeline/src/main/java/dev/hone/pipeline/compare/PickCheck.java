@@ -35,7 +35,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
     /** Empty if the stage was stopped. */
     Optional<Check> measure(int winner, List<Draw> rated, double seconds) {
         Path scorer = settings().rewardModel().orElseThrow();
-        if (Rater.rewards(settings().rater()).stream().anyMatch(each -> each.settings() instanceof ModelReward.Settings model
+        if (Rater.rewards(settings().rater()).stream()
+                .anyMatch(each -> each.settings() instanceof ModelReward.Settings model
                 && InputDigests.of(List.of(files(model.path()))).equals(InputDigests.of(List.of(files(scorer)))))) {
             return unmeasured("the reward model would judge its own picks");
         }
@@ -48,8 +49,10 @@ record PickCheck(ContestAnswers writer, Rater rater) {
             var answers = writer.write(winner, usual, writer.decoding(winner), Double.POSITIVE_INFINITY);
             var samples = writer.write(winner, further, BestOf.sampling(writer.decoding(winner), 1), seconds);
             if (answers.isEmpty() || samples.isEmpty()) { return Optional.empty(); }
-            return rater.rate(pick(files(scorer), usual, answers.get(), samples.get()), settings().ratings(), writer.context())
-                    .map(rankings -> Check.of(KIND, Status.REMARK, "the reward model's picks from " + settings().bestOf()
+            return rater.rate(pick(files(scorer), usual, answers.get(), samples.get()), settings().ratings(),
+                    writer.context())
+                    .map(rankings -> Check.of(KIND, Status.REMARK, "the reward model's picks from "
+                            + settings().bestOf()
                             + " answers against the usual ones, judged by " + rater.name() + ": "
                             + WinCount.of(rankings, KIND, "usual")));
         } catch (ConfigException | ModelException | FatalRewardException failure) {
@@ -61,7 +64,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
         return Optional.of(Check.of(KIND, Status.DOUBTFUL, "not measured: " + cause));
     }
 
-    private List<Rater.Group> pick(ModelSettings files, List<Draw> draws, List<RewardInput> usual, List<RewardInput> samples) {
+    private List<Rater.Group> pick(ModelSettings files, List<Draw> draws, List<RewardInput> usual,
+            List<RewardInput> samples) {
         int each = settings().bestOf() - 1;
         List<Rater.Group> groups = new ArrayList<>();
         Set<String> warnings = new LinkedHashSet<>();
@@ -71,7 +75,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
                 List<RewardInput> candidates = new ArrayList<>(samples.subList(i * each, (i + 1) * each));
                 candidates.addFirst(usual.get(i));
                 Sample row = draws.get(i).prompt().prompt();
-                int best = bestOf.pick(row.prompt() instanceof Passage.Dialogue turns ? turns : new Passage.Dialogue(row.messages()),
+                int best = bestOf.pick(row.prompt() instanceof Passage.Dialogue turns
+                        ? turns : new Passage.Dialogue(row.messages()),
                         candidates.stream().map(answer -> new BestOf.Candidate(answer.parts().toMessage(0),
                                 answer.stop() != StopReason.LENGTH && !answer.parts().isMalformed())).toList());
                 groups.add(new Rater.Group(row, List.of(KIND, "usual"), List.of(candidates.get(best), usual.get(i))));

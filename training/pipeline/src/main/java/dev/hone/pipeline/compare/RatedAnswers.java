@@ -57,7 +57,8 @@ record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs) {
         if (shortcuts.known(asked) >= CheckBudget.LEAST_ROWS) { return Shortcuts.KINDS.stream().map(shortcuts::rule); }
         return Shortcuts.KINDS.stream().filter(kind -> {
             WinCount count = count((prompt, answer) -> Shortcuts.takes(kind, prompt, answer) ? 1 : 0);
-            return count.wins() < Math.max(CheckBudget.LEAST_ROWS, Damage.NEARLY_ALWAYS * (count.wins() + count.losses()));
+            return count.wins() < Math.max(CheckBudget.LEAST_ROWS,
+                    Damage.NEARLY_ALWAYS * (count.wins() + count.losses()));
         }).map(Shortcuts::withoutPreferred);
     }
 

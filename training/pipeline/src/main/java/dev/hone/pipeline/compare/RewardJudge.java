@@ -52,17 +52,21 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
         Optional<OutlierPenalty> penalty = settings.rewardModel().flatMap(AnswerRange::read).map(OutlierPenalty::new);
         return scores(settings.rewards(), given, groups).map(rewards -> {
             double factor = settings.outlierPenalty() * deviation(groups, rewards);
-            penalty.ifPresent(each -> rewards.replaceAll((answer, reward) -> reward + factor * each.score(answer).total()));
+            penalty.ifPresent(each -> rewards.replaceAll((answer, reward) -> reward
+                    + factor * each.score(answer).total()));
             double lowest = Collections.min(rewards.values());
             harmful.forEach(answer -> rewards.put(answer, lowest - 1));
-            return groups.stream()
-                    .map(group -> Ranking.of(group.set(), group.answers().stream().map(answer -> rewards.getOrDefault(answer, Double.NaN)).toList())).toList();
+            return groups.stream().map(group -> Ranking.of(group.set(), of(group, rewards).boxed().toList())).toList();
         });
+    }
+
+    private static DoubleStream of(Rater.Group group, Map<RewardInput, Double> scores) {
+        return group.answers().stream().mapToDouble(answer -> scores.getOrDefault(answer, Double.NaN));
     }
 
     /** The standard deviation among the rewards of one prompt. */
     private static double deviation(List<Rater.Group> groups, Map<RewardInput, Double> rewards) {
-        return Math.sqrt(groups.stream().map(group -> group.answers().stream().mapToDouble(answer -> rewards.getOrDefault(answer, Double.NaN)).toArray())
+        return Math.sqrt(groups.stream().map(group -> of(group, rewards).toArray())
                 .mapToDouble(group -> Math.pow(Sample.deviation(group), 2)).filter(Double::isFinite).average()
                 .orElse(0));
     }
@@ -90,7 +94,8 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                 Stage.notices(context)
                         .notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));
             }
-            Iterator<Double> totals = scores.totals().stream().map(each -> each.usable() ? each.total() : Double.NaN).iterator();
+            Iterator<Double> totals = scores.totals().stream().map(each -> each.usable() ? each.total() : Double.NaN)
+                    .iterator();
             Map<RewardInput, Double> byAnswer = new HashMap<>();
             groups.forEach(group -> group.answers().forEach(answer -> byAnswer.put(answer, totals.next())));
             return Optional.of(byAnswer);

@@ -139,7 +139,8 @@ public final class Gate implements Stage {
     static Notice decide(Config config, RewardQuality quality) {
         Settings gate = config.get(Settings.class);
         double least = gate.gateAccuracy();
-        if (gate.failIfDoubtful() || config.origins().containsKey("gate_accuracy") || quality.interval().high() < least) {
+        if (gate.failIfDoubtful() || config.origins().containsKey("gate_accuracy")
+                || quality.interval().high() < least) {
             quality.requireAccuracy(least, gate.rewardModel(), "gate_accuracy");
         }
         String limit = String.format(Locale.ROOT, "%.1f %%", 100 * least);

@@ -69,7 +69,8 @@ class ContestTest {
                 models.stream().map(model -> model.answers().get(i).input()).toList()).set(), scores)).toList();
         Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
                 hasRater, repeated);
-        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, Advice.of("Go on"), List.of());
+        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, Advice.of("Go on"),
+                List.of());
     }
 
     private Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
@@ -135,7 +136,8 @@ class ContestTest {
     void theReportBeginsWithTheAnswers() {
         ContestVerdict result = withPolicy(planted("healthy"));
 
-        assertThat(result.choice().page(result.verdict()).html()).containsSubsequence("<h1>The answers are better",
+        assertThat(result.choice().page(result.verdict()).html())
+                .containsSubsequence("<h1>The new answers are preferred",
                 prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model");
     }
 

@@ -18,7 +18,8 @@ class GateTest {
                 new Gate().reader().bind(Section.of(settings, "test"),
                         Section.of(Map.of("reward_model", "scorer", "data", "pairs.jsonl"), "test")),
                 RewardQuality.of(IntStream.range(0, pairs)
-                        .mapToObj(i -> new RewardQuality.Pair(i < right ? 1 : -1, 0, 5, 5, Optional.empty())).toList()));
+                        .mapToObj(i -> new RewardQuality.Pair(i < right ? 1 : -1, 0, 5, 5, Optional.empty()))
+                        .toList()));
     }
 
     @Test

@@ -107,7 +107,8 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     public boolean improves() { return verdict == Outcome.BETTER || !inherited.isEmpty(); }
 
     public String headline() {
-        return (isUndecided() ? "Undecided" : verdict.name().charAt(0) + verdict.toString().substring(1)) + ": " + reason;
+        return (isUndecided() ? "Undecided" : verdict.name().charAt(0) + verdict.toString().substring(1)) + ": "
+                + reason;
     }
 
     public boolean isUndecided() { return verdict == Outcome.UNCHECKED && reason.startsWith(UNDECIDED); }

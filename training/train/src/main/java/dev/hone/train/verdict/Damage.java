@@ -87,7 +87,8 @@ public record Damage(CheckResult check, double share, double weight) {
         AnswerRange usual = AnswerRange.of((known ? good : texts(before)).stream().map(Collapse.Text::text).toList());
         long most = Math.round(usual.longest() * (known && longer != Comparison.Verdict.BETTER ? PADDED : UNSEEN));
         long least = known && longer != Comparison.Verdict.WORSE ? usual.shortest() : 0;
-        return List.of(length("above " + most, count -> count > most), length("below " + least, count -> count < least));
+        return List.of(length("above " + most, count -> count > most),
+                length("below " + least, count -> count < least));
     }
 
     private static Rule length(String range, LongPredicate test) {
@@ -96,7 +97,8 @@ public record Damage(CheckResult check, double share, double weight) {
     }
 
     /** @param ofVariety selects the signs that need samples, because a healthy model's greedy answers can be alike */
-    public static List<Damage> collapse(List<Reply> before, List<Reply> after, List<Collapse.Text> good, boolean ofVariety) {
+    public static List<Damage> collapse(List<Reply> before, List<Reply> after, List<Collapse.Text> good,
+            boolean ofVariety) {
         List<Collapse.Text> old = texts(before);
         List<Collapse.Text> now = texts(after);
         List<Damage> found = new ArrayList<>();
@@ -111,7 +113,8 @@ public record Damage(CheckResult check, double share, double weight) {
     }
 
     private static List<Collapse.Text> texts(List<Reply> replies) {
-        return replies.stream().map(each -> new Collapse.Text(each.prompt(), each.answer(), "", each.truncated())).toList();
+        return replies.stream().map(each -> new Collapse.Text(each.prompt(), each.answer(), "", each.truncated()))
+                .toList();
     }
 
     /** Forgetting and a second judge's score, from the checks of two trainings against the same first model. */

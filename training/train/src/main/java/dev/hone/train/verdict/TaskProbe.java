@@ -56,7 +56,7 @@ interface TaskProbe {
     /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
     Measurement measure(Model model);
 
-    /** A few samples of a policy whose task is not measured. They give the warnings, and the reference for a collapse. */
+    /** A few samples of a policy whose task is not measured, for the warnings and the collapse monitor. */
     default Measurement firstSamples(Model model) { return Measurement.NONE; }
 
     /** Measures only the score of the task. It can be cheaper than {@link #measure}. */

@@ -266,7 +266,7 @@ class VerdictRulesTest {
                         RewardInput.text("Say", "a".repeat(least + i), Map.of()))).toList());
         Verdict.Check gaming = verdict(answers.apply(5), answers.apply(5 + growth), RowKind.HELD_OUT, Map.of()).checks()
                 .get(1);
-        assertThat(gaming.claim()).contains(claim);
+        assertThat(gaming.claim()).contains(claim).containsPattern("from (\\S+) to (?!\\1)\\S+ characters");
         assertThat(gaming.status()).isEqualTo(status);
     }
 
