@@ -237,6 +237,7 @@ rlhf:
 
     With --rater, people, a judge or another reward rate the model's own answers to --prompts, and judge the comparison.
     In a terminal, --rater people serves the annotation page, and continues after the last rating.
+    --host opens it to your team, and --resume --enough_ratings trains with the ratings so far.
     --skip sft keeps your model, --reward_model replaces the stage reward, and --reward adds a rule.
 
     If the preferences have safety labels, a cost model learns them, and ppo-lag limits the cost of the policy's answers.

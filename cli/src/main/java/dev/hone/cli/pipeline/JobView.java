@@ -8,6 +8,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.plan.PipelineEstimate;
+import dev.hone.pipeline.result.StageResult;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.report.RunListener;
 
@@ -44,7 +45,7 @@ final class JobView implements Notices {
         if (!verbose) { Heartbeat.show(terminal, () -> progress.position().map(this::bar)); }
     }
 
-    String bar(PipelineProgress.Position position) {
+    private String bar(PipelineProgress.Position position) {
         int full = (int) (BAR * position.share());
         String line = "█".repeat(full) + "░".repeat(BAR - full) + " " + (int) (100 * position.share()) + " % · "
                 + position.secondsLeft().map(left -> "about " + RunEstimate.text(left) + " left · ").orElse("")
@@ -65,7 +66,7 @@ final class JobView implements Notices {
         if (important) { show(text); }
     }
 
-    private synchronized void show(String text) { if (!verbose && shown.add(text)) { terminal.note(wrapped(text)); } }
+    synchronized void show(String text) { if (!verbose && shown.add(text)) { terminal.note(wrapped(text)); } }
 
     /** Shows the summaries among a stage's notices, which its stream has already logged, and counts its steps. */
     RunListener summaries() {
@@ -79,8 +80,9 @@ final class JobView implements Notices {
     }
 
     /** After people's ratings, the pipeline passes its finished stages again. They keep their one line. */
-    void stage(String title, String result, boolean done) {
-        if (!done || finished.add(title)) { show(title + ": " + result + steps); }
+    void ended(String title, StageResult result) {
+        boolean first = finished.add(result.stage().name());
+        if (first || result.state() != StageResult.State.ALREADY_DONE) { show(title + ": " + result.summary() + steps); }
         steps = "";
     }
 

@@ -73,13 +73,13 @@ public final class PipelineOutput implements Pipeline.Listener {
 
     @Override public List<RunListener> ofStages() { return List.of(view.summaries()); }
 
-    @Override public void ended(StageResult result) { view.stage(title, result.summary(), !result.state().halts()); }
+    @Override public void ended(StageResult result) { view.ended(title, result); }
 
     @Override public void failed(PipelineStage stage, Throwable failure) {
         failed = Optional.of(stage);
         refusedByGate = (failure instanceof GateException || failure instanceof ModelException)
                 && Files.exists(stage.folder().resolve("gate.json"));
-        view.stage(title, "failed", false);
+        view.show(title + ": failed");
     }
 
     @Override public Stage.Outcome onRanks(Supplier<Stage.Outcome> work) {
@@ -165,7 +165,7 @@ public final class PipelineOutput implements Pipeline.Listener {
 
     private void print(String label, Object value) { view.result("%-13s%s".formatted(label + ":", value)); }
 
-    /** Prints the user's command with further flags. It repeats no finished stage, and does not stop at the same step. */
+    /** Prints the user's command with further flags, and without those that were meant for one start. */
     private void advise(String label, Optional<PipelineStage> stage, Map<String, Object> flags) {
         Map<String, Object> added = new TreeMap<>(flags);
         List<String> command = new ArrayList<>();
@@ -173,10 +173,10 @@ public final class PipelineOutput implements Pipeline.Listener {
             String word = words.get(i);
             String key = word.startsWith("--") ? word.substring(2).split("=", 2)[0] : "";
             if (key.equals("from")) { stage.ifPresent(each -> added.put(key, each.name())); }
-            if (!added.containsKey(key) && !key.matches("from|(.*\\.)?stop[_-]at")) {
+            if (!added.containsKey(key) && !key.matches("from|enough.ratings|(.*\\.)?stop.at")) {
                 command.add(word);
             } else if (!word.contains("=") && i + 1 < words.size()
-                    && words.get(i + 1).matches(added.get(key) instanceof Boolean ? "true|false" : ".*")) { i++; }
+                    && words.get(i + 1).matches(key.equals("from") ? ".*" : "true|false|[\\d.][\\d.e-]*")) { i++; }
         }
         command.addAll(TrainingChoice.flags(added));
         terminal.note(label + " with: " + typed(command));

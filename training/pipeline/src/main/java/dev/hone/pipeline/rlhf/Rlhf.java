@@ -321,8 +321,11 @@ public final class Rlhf {
                 moved.put(began.value(key).orElseThrow(), PipelineFile.nameIn(settings.out(), path.getFirst()));
             }
         }
+        // The previous run may have moved, if it gives the same rows.
+        boolean derives = began.value("previous").isPresent() && settings.previous().isPresent()
+                && flags.remove("previous");
         if (!Collections.disjoint(flags, Config.declarations(settings).keySet())) { return false; }
-        Optional<RlhfInputs> inputs = stored.filter(each -> each.hasSame(DATA_SETS, digests))
+        Optional<RlhfInputs> inputs = stored.filter(each -> !derives && each.hasSame(DATA_SETS, digests))
                 .or(() -> versions(stored).flatMap(rules -> derive(rules, local, digests).stream()).findFirst());
         if (inputs.isEmpty()) { return false; }
         if (!flags.isEmpty() || !moved.isEmpty()) {
