@@ -23,7 +23,7 @@ record RlhfForm(Commands commands) {
                 TRAININGS.stream().<Supplier<ConfigReader>>map(name -> commands.require(name)::reader).toList());
     }
 
-    /** The output of {@code hone plan} for a command line. A table is one notice. */
+    /** The output of {@code hone plan} for a command line. Its table is one notice, and replaces the stages' lines. */
     List<Notice> plan(List<String> words) {
         List<String> planned = new ArrayList<>(words);
         int device = planned.indexOf("--device"); // in a plan, this flag names a type of hardware
@@ -40,6 +40,10 @@ record RlhfForm(Commands commands) {
                     && TABLE_ROW.matcher(parts.getLast()).find();
             parts.add(continues ? parts.removeLast() + "\n" + line : line);
         });
-        return parts.stream().map(Notice::parse).toList();
+        Set<String> stages = parts.stream().filter(part -> part.contains("\n")).flatMap(String::lines)
+                .map(row -> row.strip().split(" ", 2)[0]).collect(Collectors.toSet());
+        return parts.stream()
+                .filter(part -> !stages.contains(part.replaceFirst("^(plan: )?(stage )?", "").split(":", 2)[0]))
+                .map(Notice::parse).toList();
     }
 }

@@ -18,9 +18,7 @@ export function finishLabel({ compares, complete }) {
 /** The progress of the run, or its result. */
 export function betweenRounds({ job, result }) {
   const left = job && !result ? timeLeft(job) : "";
-  const [title, ...lines] = result
-    ?.split(/\n|; (?!win rate)/)
-    .map((line) => line.replace(/^./, (first) => first.toUpperCase())) ?? [
+  const [title, ...lines] = result?.split(/\n|; (?!win rate)/) ?? [
     `Hone is working${left ? `: ${left}` : ""}`,
     "Keep this page open. The next answers or the result appear here.",
   ];

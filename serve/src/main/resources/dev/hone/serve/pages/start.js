@@ -228,12 +228,12 @@ export class StartForm {
   }
 
   showPlan(lines) {
-    const time = lines.find(line => line.text.startsWith('expected time'));
+    const time = lines.find(line => /^(expected time|the whole pipeline takes)/.test(line.text));
     const item = ({ text, warning }) => !warning && text.includes('\n') ? make('li', { className: 'table' }, make('pre', { tabIndex: 0, textContent: text }))
       : make('li', { className: warning ? 'warning' : '', textContent: withoutFlags(text) });
     this.plan.classList.remove('stale');
     this.plan.hidden = !lines.length;
-    if (time) { this.needed.textContent = time.text.replace(/^expected time (.*?)( if| \().*/, 'About $1'); }
+    if (time) { this.needed.textContent = time.text.replace(/^(?:expected time|the whole pipeline takes about) (.*?)( if| \().*/, 'About $1'); }
     this.plan.replaceChildren(make('h3', { textContent: 'Plan' }), make('ul', {}, ...lines.toSorted((a, b) => (b === time) - (a === time)).map(item)));
   }
 
