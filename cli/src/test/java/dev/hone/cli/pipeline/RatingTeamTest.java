@@ -44,7 +44,7 @@ class RatingTeamTest {
         return cli.err() + cli.out();
     }
 
-    /** Ranks the answers of the first open screens alphabetically, and returns their number. */
+    /** Ranks the answers of the first open screens from Z to A, as in the stored runs, and returns their number. */
     static int rate(Path run, int most, String written) {
         RatingFolder round = RatingFolder.waiting(run).orElseThrow();
         List<Item> items = round.rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).limit(most)
@@ -52,8 +52,9 @@ class RatingTeamTest {
         try (SyncedLog log = SyncedLog.open(new AnnotationFolder(round.path()).judgements(), _ -> {}, _ -> {})) {
             items.forEach(item -> log.append(new Judgement(item.id(), item.id(), "rule", Instant.EPOCH,
                     Judgement.State.DONE,
-                    item.answers().stream().sorted().map(text -> List.of(item.answers().indexOf(text))).toList(), false,
-                    written, List.of(), 1).json("rank", "", List.of())));
+                    item.answers().stream().sorted(Comparator.reverseOrder())
+                            .map(text -> List.of(item.answers().indexOf(text))).toList(),
+                    false, written, List.of(), 1).json("rank", "", List.of())));
         }
         return items.size();
     }

@@ -92,7 +92,7 @@ class RlhfRoundsTest {
         assertThat(first.resolve("gate/gate.json")).content().contains("policy_accuracy");
     }
 
-    /** Runs until people must rate, and ranks the answers alphabetically. Returns the number of new ratings. */
+    /** Runs until people must rate, and ranks the answers from Z to A. Returns the number of new ratings. */
     private int rateAfter(String flags, String stage) {
         Cli cli = rlhf(out, flags);
         assertThat(cli.code()).as(cli.err()).isEqualTo(PipelineOutput.WAITING);
@@ -123,7 +123,7 @@ class RlhfRoundsTest {
                 .doesNotContainAnyElementsOf(texts(out.resolve("rate/rows.jsonl"), "prompt"));
         assertThat(Results.rows(out.resolve("rate/rows.jsonl"), 100)).allMatch(row -> row.has("group")
                 && row.at("/chosen/0/content").asString().strip()
-                        .compareTo(row.at("/rejected/0/content").asString().strip()) < 0);
+                        .compareTo(row.at("/rejected/0/content").asString().strip()) > 0);
 
         Path log = out.resolve("ratings/rate/annotations.jsonl");
         String stored = Files.readString(log);
