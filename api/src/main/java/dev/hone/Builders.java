@@ -375,7 +375,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Protection<Grpo<T>>,
             MethodOptions.Sampler<Grpo<T>>, MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>,
             MethodOptions.Asynchronous<Grpo<T>>, MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>,
-            MethodOptions.Rehearsal<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
+            MethodOptions.Group<Grpo<T>>, MethodOptions.Rehearsal<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Grpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -403,7 +403,8 @@ public final class Builders {
             ObjectiveOptions.SolutionHint<Sdpo<T>>, ObjectiveOptions.MissingEosPenalty<Sdpo<T>>,
             MethodOptions.Protection<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>,
             MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.KlBound<Sdpo<T>>,
-            MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Rehearsal<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
+            MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Group<Sdpo<T>>, MethodOptions.Rehearsal<Sdpo<T>>,
+            MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -428,7 +429,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<TargetPo<T>>, MethodOptions.Protection<TargetPo<T>>,
             MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
             MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
-            MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Rehearsal<TargetPo<T>>,
+            MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Group<TargetPo<T>>, MethodOptions.Rehearsal<TargetPo<T>>,
             MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -457,7 +458,8 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Flowrl<T>>, MethodOptions.Protection<Flowrl<T>>,
             MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
             MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.KlBound<Flowrl<T>>, MethodOptions.KlMetric<Flowrl<T>>,
-            MethodOptions.Critic<Flowrl<T>>, MethodOptions.Rehearsal<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
+            MethodOptions.Critic<Flowrl<T>>, MethodOptions.Group<Flowrl<T>>, MethodOptions.Rehearsal<Flowrl<T>>,
+            MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Flowrl<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -525,7 +527,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Gmpo<T>>, MethodOptions.Protection<Gmpo<T>>,
             MethodOptions.Sampler<Gmpo<T>>, MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>,
             MethodOptions.Asynchronous<Gmpo<T>>, MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>,
-            MethodOptions.Rehearsal<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
+            MethodOptions.Group<Gmpo<T>>, MethodOptions.Rehearsal<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Gmpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {

@@ -450,6 +450,9 @@ public final class CommonOptions {
         /** Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.
             Optional. Key: {@code verdict}. */
         default B verdict(boolean value) { return with("verdict", value); }
+        /** A later comparison judges the policy, so check only forgetting, cost, the second judge and the replaced
+            model. verdict true or require_verdict checks everything. Default: false. Key: {@code verdict_deferred}. */
+        default B verdictDeferred(boolean value) { return with("verdict_deferred", value); }
         /** Kind of the rows. facts must each be learned, so hone train trains on all; examples show a task, which is
             judged on held-out rows. One of auto, facts or examples. Default: auto. Key: {@code task_kind}. */
         default B taskKind(dev.hone.train.settings.RunSettings.TaskKind value) { return with("task_kind", value); }

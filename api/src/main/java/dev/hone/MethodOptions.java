@@ -306,6 +306,10 @@ public final class MethodOptions {
         default B tensorParallelSize(int value) { return with("tensor_parallel_size", value); }
         /** Write every completion with its rewards to rollouts.jsonl. Default: true. Key: {@code log_completions}. */
         default B logCompletions(boolean value) { return with("log_completions", value); }
+        /** Training prompts that evaluations answer with the model's own decoding, instead of sampling on the
+            held-out prompts. The steps leave them out if they are at most a quarter of all. 0 = off. A whole number
+            of at least 0. Default: 0. Key: {@code validation_prompts}. */
+        default B validationPrompts(int value) { return with("validation_prompts", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.RewardSettings}. */
@@ -581,5 +585,13 @@ public final class MethodOptions {
         /** Above this KL divergence from the reference model, in nats per completion, the run restores its last good
             checkpoint and ends. 0 = no limit. A number of at least 0. Default: 0. Key: {@code kl_limit}. */
         default B klLimit(double value) { return with("kl_limit", value); }
+    }
+
+    /** The settings of {@link dev.hone.train.settings.GroupSettings}. */
+    public interface Group<B> extends Configurable<B> {
+        /** Completions of each prompt to train on: half with the highest rewards, and half with the lowest.
+            Advantages and objective/kl use only these. 0 = all. A whole number of at least 0. Default: 0. Key:
+            {@code trained_generations}. */
+        default B trainedGenerations(int value) { return with("trained_generations", value); }
     }
 }
