@@ -124,8 +124,14 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     /** Leaves out SFT, so the later stages start from your model. */
     public RlhfBuilder skipSft() { return with("skip", List.of("sft")); }
 
-    /** The folder or the hub name of the model that the reward model starts from. Default: the SFT model. */
+    /**
+     * The folder or the hub name of the model that the reward model starts from. Default: a small encoder from the hub
+     * for a small model and short English pairs, otherwise the SFT model.
+     */
     public RlhfBuilder rewardBase(String model) { return with("reward_base", model); }
+
+    /** Starts the reward model from the SFT model, even if an encoder suits the task. */
+    public RlhfBuilder rewardFromSft() { return with("reward_from_sft", true); }
 
     /**
      * The method of reinforcement learning: grpo, ppo, rloo, raft or ppo-lag. Default: ppo-lag with a cost model if the

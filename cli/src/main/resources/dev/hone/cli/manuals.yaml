@@ -233,7 +233,8 @@ rlhf:
   purpose: |
     Trains three stages. SFT learns the demonstrations, and then the preferred answers. A reward model learns the pairs. It
     is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
-    same prompts. A comparison of your model and the trained ones chooses DIR/model.
+    same prompts. A comparison of your model and the trained ones chooses DIR/model. For a small model and short English
+    pairs, the reward model starts from an encoder that Hone downloads; --reward_from_sft prevents that.
 
     With --rater, people, a judge or another reward rate the model's own answers to --prompts, and judge the comparison.
     In a terminal, --rater people serves the annotation page, and continues after the last rating.

@@ -185,8 +185,12 @@ public final class Rlhf {
         return RlhfData.write(local, possible, newRows(), receiver);
     }
 
-    private RlhfDraft.Writer writer(RlhfSettings local, RlhfData data) {
-        return new RlhfDraft.Writer(settings, local, data, overrides, kinds);
+    /** @param receiver is told which model the reward model starts from */
+    private RlhfDraft.Writer writer(RlhfSettings local, RlhfData data, PipelineSite site, Consumer<String> receiver) {
+        return new RewardEncoder(local, data, overrides).folder(site.files(), receiver)
+                .map(folder -> new RlhfDraft.Writer(Config.with(settings, Map.of("reward_base", RewardEncoder.NAME)),
+                        Config.with(local, Map.of("reward_base", folder)), data, overrides, kinds))
+                .orElseGet(() -> new RlhfDraft.Writer(settings, local, data, overrides, kinds));
     }
 
     private PipelineSite site() { return PipelineSite.local(Models.names(notes)::resolve, settings.out(), cluster); }
@@ -204,7 +208,7 @@ public final class Rlhf {
             RlhfSettings local = task.located(site.files());
             RlhfData data = task.writeRows(local, task.methods, notes);
             task.noteObstacle(data.obstacle());
-            RlhfDraft.Writer writer = task.writer(local, data);
+            RlhfDraft.Writer writer = task.writer(local, data, site, notes);
             RlhfDraft draft = writer.on(site);
             draft.notices().forEach(notice -> notice.sendTo(notes));
             RemainingPlan.advice(draft.estimate()).ifPresent(notice -> notice.sendTo(notes));
@@ -236,7 +240,7 @@ public final class Rlhf {
         RlhfData data = writeRows(local, methods, notes);
         method = data.method();
         noteObstacle(data.obstacle());
-        RlhfDraft draft = fittingDraft(writer(local, data));
+        RlhfDraft draft = fittingDraft(writer(local, data, site(), notes));
         unusedRatings(data, () -> discarded(draft.content()))
                 .ifPresent(loss -> Notice.warning("ratings", "this change " + loss).sendTo(notes));
         RlhfInputs.remove(settings.out()); // after a crash, it must not describe other rows
@@ -278,7 +282,8 @@ public final class Rlhf {
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
         try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
             try {
-                RlhfDraft draft = writer(local, writeRows(local, List.of(method), _ -> {})).on(site());
+                RlhfDraft draft = writer(local, writeRows(local, List.of(method), _ -> {}), site(), _ -> {})
+                        .on(site());
                 draft.chosen().addTo(settings.out(), stage.name());
                 updateFile(stage.addTo(file(), draft.content()));
             } finally {
@@ -367,7 +372,7 @@ public final class Rlhf {
     private ConfigException otherTask(RlhfSettings local) {
         Set<String> flags = changedFlags(CommandHeading.read(file()), method);
         RlhfData data = writeRows(local, methods, _ -> {});
-        Discarded cost = discarded(writer(local, data).on(site()).content());
+        Discarded cost = discarded(writer(local, data, site(), _ -> {}).on(site()).content());
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
                 settings.out().toString(),

@@ -58,6 +58,9 @@ public final class RlhfChecks {
                         || settings.method().filter(RlhfSettings.Method::limitsCosts).isPresent(), "reward_base",
                         settings.rewardBase().map(Path::toString).orElse(""),
                         "no value with reward_model or rater_as_reward", "No reward model is trained: remove one flag.")
+                .require(!settings.rewardFromSft() || settings.rewardBase().isEmpty() && settings.trainsRewardModel(),
+                        "reward_from_sft", true, "false with reward_base, reward_model or rater_as_reward",
+                        "Remove one flag.")
                 .done();
     }
 

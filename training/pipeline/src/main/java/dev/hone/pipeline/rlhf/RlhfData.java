@@ -43,8 +43,10 @@ import dev.hone.train.verdict.CheckBudget;
  * @param longestAnswer in tokens, of nearly all preferred answers
  * @param plain whether the prompts are beginnings of texts, which need no chat template
  * @param obstacle why no reward model can be trained and tested
+ * @param encoderObjection why the texts do not suit the {@link RewardEncoder}
  */
-record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle) {
+record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle,
+        Optional<String> encoderObjection) {
     private static final int MEASURED = 1000;
     /** Of fewer prompts, none is held out. */
     private static final int LEAST_PROMPTS = 5;
@@ -121,7 +123,10 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text))
                 .orElse(0);
         return new RlhfData(rows, method, longest,
-                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle);
+                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle,
+                paired.pairs().size() > preferences.pairs().size()
+                        ? Optional.of("an encoder was not measured on single judgements")
+                        : EncoderTexts.objection(preferences.pairs(), prompts.orElse(List.of())));
     }
 
     /**

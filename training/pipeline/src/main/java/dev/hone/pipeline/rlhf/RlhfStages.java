@@ -32,7 +32,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     static final String SFT = "sft";
     static final String RATE = "rate";
     static final String IMITATE = "imitate";
-    private static final String REWARD = "reward";
+    static final String REWARD = "reward";
     private static final String COST = "cost";
     private static final String GATE = "gate";
     private static final String COMPARE = CompareStage.NAME;

@@ -1,0 +1,70 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+
+/** Tests whether data are short English prose, which is all that the {@link RewardEncoder} reads well. */
+final class EncoderTexts {
+    private static final int MEASURED = 1000;
+    /** About 300 of the encoder's 512 tokens. The rest is room for a policy's longer answers. */
+    private static final int MOST_CHARACTERS = 1200;
+    private static final double NEARLY_ALL = 0.98;
+    /** These are about a third of the words in English prose, and under a tenth in related languages. */
+    private static final Set<String> FUNCTION_WORDS = Set.of(("the a an and or but of to in on at by for from with is"
+            + " are was be has have it its this that they he she you your we i not can will").split(" "));
+    private static final double LEAST_FUNCTION_WORDS = 0.18;
+    private static final Pattern WORD = Pattern.compile("\\p{L}+");
+    private static final Predicate<String> CODE = Pattern.compile("[{}\\[\\]=_`<>\\\\|^]|\\w\\(|\\bSELECT\\b")
+            .asPredicate();
+    private static final double MOST_CODE = 0.1;
+
+    private EncoderTexts() {}
+
+    /**
+     * Why the encoder does not suit these data; empty if it does.
+     *
+     * @param pairs of two answers to one prompt
+     * @param prompts the further ones that the policy will answer
+     */
+    static Optional<String> objection(List<Sample> pairs, List<Sample> prompts) {
+        if (pairs.isEmpty()) { return Optional.of("no pairs show the kind of answers"); }
+        List<Sample> rows = RowList.spaced(pairs, MEASURED);
+        List<Passage> answers = rows.stream().flatMap(row -> row.answers().stream()).toList();
+        List<Passage> questions = Stream.concat(rows.stream(), RowList.spaced(prompts, MEASURED).stream())
+                .map(Sample::prompt).toList();
+        if (!Stream.concat(questions.stream(), answers.stream()).allMatch(EncoderTexts::isText)) {
+            return Optional.of("the rows have pictures, tools or reasoning");
+        }
+        if (usualLength(questions) + usualLength(answers) > MOST_CHARACTERS) { return Optional.of("the texts are long"); }
+        if (share(answers, answer -> CODE.test(answer.text())) > MOST_CODE) {
+            return Optional.of("the answers have code or formulas");
+        }
+        // A prompt can be a list of facts, so its language shows only in the words that it shares with the answers.
+        List<String> written = words(answers);
+        boolean english = share(written, FUNCTION_WORDS::contains) >= LEAST_FUNCTION_WORDS
+                && share(written, word -> word.chars().allMatch(letter -> letter < 128)) >= NEARLY_ALL
+                && share(words(questions), Set.copyOf(written)::contains) >= 0.5;
+        return english ? Optional.empty() : Optional.of("the texts may not be English sentences");
+    }
+
+    private static boolean isText(Passage passage) {
+        return !(passage instanceof Passage.Dialogue dialogue) || dialogue.tools().isEmpty() && dialogue.messages()
+                .stream().allMatch(turn -> turn.images().isEmpty() && !turn.hasToolCalls() && turn.reasoning().isEmpty());
+    }
+
+    private static int usualLength(List<Passage> texts) {
+        int[] lengths = texts.stream().mapToInt(each -> each.text().length()).sorted().toArray();
+        return lengths[(int) (NEARLY_ALL * lengths.length)];
+    }
+
+    private static List<String> words(List<Passage> texts) {
+        return texts.stream().flatMap(each -> WORD.matcher(each.text().toLowerCase(Locale.ROOT)).results())
+                .map(MatchResult::group).toList();
+    }
+
+    private static <T> double share(List<T> all, Predicate<T> counted) {
+        return all.stream().filter(counted).count() / (double) Math.max(1, all.size());
+    }
+}

@@ -1,0 +1,75 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Notice;
+import dev.hone.hub.Hub;
+import dev.hone.hub.HubException;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.pipeline.plan.PipelineEstimate;
+import dev.hone.pipeline.stage.Stage;
+
+/**
+ * Chooses a small encoder as the start of the reward model, if the task suits it. It was trained to match texts to a
+ * query, so it reads the prompt better than a small language model does. docs/results.md has the measurements.
+ *
+ * @param local the task, with local folders
+ */
+record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
+    static final String NAME = "cross-encoder/ms-marco-MiniLM-L6-v2";
+    private static final String DOWNLOAD = "92 MB";
+    /** A smaller policy is a toy with a language of its own. A larger one knows more than the encoder. */
+    private static final double LEAST_PARAMETERS = 5e7;
+    private static final double MOST_PARAMETERS = 9e8;
+    private static final int MOST_ANSWER_TOKENS = 256;
+    /** The user has chosen these values for the language model, and they can break an encoder. */
+    private static final Predicate<String> OF_LANGUAGE_MODEL = Pattern.compile("train_mode|quantisation|adapter"
+            + "|lora_.*|.*learning_rate|.*layer.*|max_(prompt_)?length|system_prompt|chat_template_kwargs|sharding"
+            + "|.*parallel.*|scorer_input").asMatchPredicate();
+
+    /**
+     * The encoder's folder; empty if the reward model starts from another model.
+     *
+     * @param files fetches the models that a configuration names
+     */
+    Optional<Path> folder(UnaryOperator<Config> files, Consumer<String> notes) {
+        if (!local.trainsRewardModel() || local.rewardBase().isPresent() || local.rewardFromSft()
+                || data.obstacle().isPresent()) {
+            return Optional.empty();
+        }
+        Optional<String> objection = objection();
+        if (objection.isPresent()) {
+            notes.accept("the reward model starts from the language model, because " + objection.get());
+            return Optional.empty();
+        }
+        boolean cached = Hub.cached(NAME).isPresent();
+        try {
+            Config named = ConfigReader.of(RlhfSettings.class)
+                    .bind(Map.of("model", NAME, "out", local.out().toString()), StageDraft.ORIGIN);
+            Path folder = files.apply(named).get(RlhfSettings.class).model();
+            PipelineEstimate.summary("plan: the reward model starts from " + NAME
+                    + (cached ? "" : ", a download of " + DOWNLOAD) + ", unless you set --reward_from_sft")
+                    .sendTo(notes);
+            return Optional.of(folder);
+        } catch (HubException missing) {
+            Notice.warning("model", "the reward model starts from the language model, which usually gains less, because "
+                    + NAME + " cannot be fetched. Give a copy as --reward_base. The cause: " + missing.getMessage())
+                    .sendTo(notes);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> objection() {
+        long parameters = GpuWeights.count(local.model()).parameters();
+        if (parameters < LEAST_PARAMETERS || parameters >= MOST_PARAMETERS) {
+            return Optional.of("an encoder suits only policies of 50 to 900 M parameters");
+        }
+        if (data.method().limitsCosts()) { return Optional.of("an encoder was not measured on safety labels"); }
+        if (local.maxCompletionLength().orElse(0) > MOST_ANSWER_TOKENS) { return Optional.of("the answers may be long"); }
+        Stage reward = Objects.requireNonNull(RlhfStages.kinds(local, data.method()).get(RlhfStages.REWARD));
+        return overrides.unread().values(RlhfStages.REWARD, reward.reader(), List.of()).keys().stream()
+                .filter(OF_LANGUAGE_MODEL).findFirst().map(key -> "you have set " + key).or(data::encoderObjection);
+    }
+}

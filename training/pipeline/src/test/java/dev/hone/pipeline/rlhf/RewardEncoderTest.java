@@ -1,0 +1,100 @@
+package dev.hone.pipeline.rlhf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.hub.Hub;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
+import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The start of the reward model. The policy has only a configuration and a tokenizer. */
+class RewardEncoderTest {
+    private static final String PROMPT = "name[Mill], food[Thai], area[harbour]";
+    private static final String ANSWER = "The Mill is a place in the harbour area with Thai food.";
+    /** With 12 layers, this width gives about 150 M parameters. */
+    private static final int SMALL = 1024;
+
+    @TempDir
+    Path folder;
+    private final List<String> notes = new ArrayList<>();
+    private final Map<String, Object> settings = new HashMap<>();
+    private final Map<String, Object> flags = new HashMap<>();
+    private UnaryOperator<Config> files = config -> config.with(Map.of("model", folder.resolve("encoder")));
+
+    private Optional<Path> chosen(int width, String prompt, String answer) throws IOException {
+        Path model = Files.createTempDirectory(folder, "model");
+        for (String name : List.of("tokenizer.json", "tokenizer_config.json")) {
+            Files.copy(Golden.path("runs", "init", name), model.resolve(name));
+        }
+        Results.replace(model.resolve("config.json"),
+                Results.read(Golden.path("runs", "init", "config.json"), ObjectNode.class).orElseThrow()
+                        .put("hidden_size", width).put("intermediate_size", 3 * width).put("num_hidden_layers", 12)
+                        .without(List.of("layer_types", "head_dim")));
+        Path pairs = model.resolve("given.jsonl");
+        Results.replaceRows(pairs, IntStream.range(0, 60)
+                .mapToObj(i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", answer + " " + i)));
+        settings.putAll(Map.of("model", model, "preferences", List.of(pairs), "out", folder, "chat_template", "none"));
+        RlhfSettings task = ConfigReader.record(RlhfSettings.class, settings);
+        RlhfData data = RlhfData.write(task, List.of(RlhfSettings.Method.GRPO), model, _ -> {});
+        return new RewardEncoder(task, data, Overrides.of(flags)).folder(files, notes::add);
+    }
+
+    @Test
+    void shortEnglishPairsGetTheEncoderAndThePlanNamesIt() throws IOException {
+        flags.putAll(Map.of("seed", 3, "grpo.learning_rate", 1e-4));
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).contains(folder.resolve("encoder"));
+        assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "--reward_from_sft");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+            "Beschreibe die Mühle am Hafen | Die Mühle ist ein Lokal am Hafen, in dem man gut isst. | English",
+            "Beschrijf de molen in de haven | De molen is een zaak in de haven met goed Thais eten en bier. | English",
+            "描述港口的磨坊 | 磨坊是港口的一家泰国餐厅。 | English",
+            "Décris le moulin du port | The mill is a place in the harbour. | English",
+            "Sort the list in place | It is done with items.sort(key=len) in the list. | code"})
+    void otherTextsGetTheLanguageModel(String prompt, String answer, String cause) throws IOException {
+        assertThat(chosen(SMALL, prompt, answer)).isEmpty();
+        assertThat(notes).singleElement().asString().contains("from the language model", cause);
+    }
+
+    @Test
+    void longTextsToysAndLargeModelsGetTheLanguageModel() throws IOException {
+        assertThat(chosen(SMALL, PROMPT, (ANSWER + " ").repeat(30))).isEmpty();
+        assertThat(chosen(64, PROMPT, ANSWER)).isEmpty();
+        assertThat(chosen(4096, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes).zipSatisfy(List.of("long", "parameters", "parameters"),
+                (note, cause) -> assertThat(note).contains(cause));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"train_mode, qlora", "reward.learning_rate, 1e-5", "lora_target_modules, q_proj", "max_length, 2048"})
+    void flagsForTheLanguageModelKeepIt(String key, String value) throws IOException {
+        flags.put(key, value);
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes).singleElement().asString().contains("you have set " + key.replace("reward.", ""));
+    }
+
+    @Test
+    void theUsersChoiceFetchesNothing() throws IOException {
+        files = _ -> { throw new AssertionError("a download"); };
+        settings.put("reward_from_sft", true);
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes).isEmpty();
+    }
+
+    @Test
+    void withoutANetworkTheRunContinuesWithAWarning() throws IOException {
+        files = config -> config.with(Map.of("model", Hub.model("org/missing"))); // the tests are offline
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes).singleElement().asString().contains("warning", "--reward_base", "HF_HUB_OFFLINE");
+    }
+}
