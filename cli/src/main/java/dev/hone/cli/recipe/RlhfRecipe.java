@@ -67,27 +67,27 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
                 task.maxCompletionLength().orElse(ANSWER_TOKENS));
         OF_TEST.forEach(key -> given.text(key).ifPresent(value -> common.put(key, value)));
         Path folder = task.out().resolve("test");
-        List<Map<String, String>> table = new ArrayList<>();
+        SequencedMap<String, List<TestAnswers.Answer>> answers = new LinkedHashMap<>();
         models.forEach((name, model) -> {
             terminal.note("testing the model " + name + " on new prompts");
-            Map<String, String> row = new LinkedHashMap<>(Map.of("model", name));
-            row.put("good greedy answers", goodShare(common, model, 0, folder.resolve(name + "-greedy")));
-            row.put("good samples", goodShare(common, model, 1, folder.resolve(name + "-samples")));
-            table.add(row);
+            answers.put(name, answers(common, model, folder.resolve(name + "-greedy")));
         });
+        TestAnswers scores = new TestAnswers(answers);
         terminal.result("");
-        terminal.table(table);
+        terminal.table(scores.table());
+        scores.lines().forEach(terminal::result);
         terminal.result(
                 "A good answer has all facts and no others, and does not repeat itself. Read them in " + folder);
     }
 
-    private String goodShare(Map<String, Object> common, Path model, int temperature, Path out) {
+    private List<TestAnswers.Answer> answers(Map<String, Object> common, Path model, Path out) {
         Map<String, Object> values = new HashMap<>(common);
-        values.putAll(Map.of("model", model, "temperature", temperature, "out", out));
-        Config config = Models.names(terminal::note)
-                .resolve(new EvaluationStage().reader().parse(TrainingChoice.flags(values)));
-        return String.format(Locale.ROOT, "%.0f %%",
-                100 * Objects
-                        .requireNonNull(EvaluationStage.perform(config, _ -> {}, _ -> {}).numbers().get("reward")));
+        values.putAll(Map.of("model", model, "temperature", 0, "out", out));
+        EvaluationStage.perform(Models.names(terminal::note)
+                .resolve(new EvaluationStage().reader().parse(TrainingChoice.flags(values))), _ -> {}, _ -> {});
+        return Results.rows(out.resolve("answers.jsonl"), Integer.MAX_VALUE).stream()
+                .map(row -> new TestAnswers.Answer(row.path("prompt").asString(""),
+                        row.at("/after/completion").asString(""), row.at("/after/reward").asDouble(0) >= 1))
+                .toList();
     }
 }

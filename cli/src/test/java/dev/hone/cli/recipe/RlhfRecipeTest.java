@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.cli.pipeline.PipelineOutput;
 import dev.hone.pipeline.io.Results;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.testkit.Clone;
@@ -60,7 +61,7 @@ class RlhfRecipeTest {
         writeRows("{\"prompt\": \"Where is my parcel?\"}");
         Cli run = run(shown("hone rlhf [^`]*--rater[^`]*")
                 + " --chat_template none --keep_truncated true --ratings 120 " + SHORT);
-        assertThat(run.code()).as(run.err()).isOne(); // without a terminal, it ends before the ratings
+        assertThat(run.code()).as(run.err()).isEqualTo(PipelineOutput.WAITING); // it has no terminal
         assertThat(RatingFolder.waiting(folder.resolve("runs/rated")).orElseThrow().asked()).isNotEmpty();
     }
 
@@ -69,11 +70,11 @@ class RlhfRecipeTest {
         SourceFiles.restaurants(folder, 80);
         Cli run = recipe(SHORT + " --device cpu --threads 1");
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.out()).containsSubsequence("demonstrations", "sft", "reward", "gate", "grpo", "compare")
-                .containsPattern("good greedy answers +good samples\\s+input +0 % +0 %\\s+sft .*\\s+result ");
+        assertThat(run.err()).containsSubsequence("] demonstrations", "] sft", "] reward", "] gate", "] grpo", "] compare");
+        assertThat(run.out()).containsPattern("good answers\\s+input +0 %\\s+sft .*\\s+result .*\\s+result against sft: ");
         List<String> names = Results.rows(folder.resolve("runs/rlhf-data/test.jsonl"), 100).stream()
                 .map(row -> row.path("prompt").asString().replaceFirst("(?s),.*", "")).toList();
-        assertThat(folder.resolve("runs/rlhf/test/result-samples/answers.jsonl")).content().contains(names);
+        assertThat(folder.resolve("runs/rlhf/test/result-greedy/answers.jsonl")).content().contains(names);
         for (String file : List.of("preferences.jsonl", "demonstrations.jsonl")) {
             assertThat(folder.resolve("runs/rlhf-data/" + file)).content().doesNotContain(names)
                     .doesNotContain("Nowhere");
