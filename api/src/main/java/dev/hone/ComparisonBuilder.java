@@ -72,7 +72,7 @@ public final class ComparisonBuilder implements Configurable<ComparisonBuilder> 
                         throw new CancellationException("interrupted while waiting for ratings; " + folder.path()
                                 + " keeps the ratings so far");
                     }
-                    server.end(folder);
+                    server.end(folder, () -> RatingSummary.of(folder).lines());
                 }
             }
             RatingSummary summary = RatingSummary.of(folder);

@@ -3,6 +3,7 @@ package dev.hone;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.io.Log;
+import dev.hone.eval.judge.RatingSummary;
 import dev.hone.pipeline.rlhf.RatingTeam;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.rollout.chat.LocalModel;
@@ -132,7 +133,7 @@ public final class Hone {
         ServerSettings server = Config.with(RunPage.stored(folder.get()), RatingTeam.address(run));
         try (RunPage page = RunPage.open(folder.get(), server, Log.NOTICES)) {
             boolean ended = page.collect(() -> Annotation.of(folder.get(), Log.NOTICES), link, () -> false);
-            if (ended) { page.end(folder.get()); }
+            if (ended) { page.end(folder.get(), () -> RatingSummary.of(folder.get()).lines()); }
             return ended;
         }
     }

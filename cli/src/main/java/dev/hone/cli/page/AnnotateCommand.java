@@ -165,7 +165,7 @@ public final class AnnotateCommand extends Command {
                     terminal.note("No answer is open. Change ratings on the page, and then press Finish or Ctrl-C.");
                 }
             }, interrupts::requested);
-            if (ended) { page.end(folder); }
+            if (ended) { page.end(folder, () -> RatingSummary.of(folder).lines()); }
             return interrupts.exitCode().orElse(ended ? 0 : 1);
         }
     }

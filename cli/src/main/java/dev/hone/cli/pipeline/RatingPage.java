@@ -45,9 +45,7 @@ final class RatingPage implements AutoCloseable {
         if (terminal.interactive()) { open(); }
         PipelineRun run = pipeline.get();
         while (run.waiting().isPresent() && collect(stop)) { run = pipeline.get(); }
-        ending = run.stopped().isPresent()
-                ? "The ratings are stored. This page continues when the run is resumed."
-                : run.verdict().lines().getFirst();
+        ending = run.stopped().isPresent() ? RunPage.STORED : run.verdict().lines().getFirst();
         return run;
     }
 

@@ -3,7 +3,6 @@ package dev.hone.serve.pages;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.io.Notice;
-import dev.hone.eval.judge.RatingSummary;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -13,6 +12,8 @@ import dev.hone.text.annotation.AnnotationFolder;
 
 /** The rating page of a pipeline or a blind comparison. Its link is the same for all raters, rounds and restarts. */
 public final class RunPage implements AutoCloseable {
+    /** The end of a page whose run has stopped. */
+    public static final String STORED = "The ratings are stored. This page continues when the run is resumed.";
     private static final Duration LOOK = Duration.ofMillis(200);
     /** The number of messages about the progress of a round. */
     private static final int REPORTS = 5;
@@ -103,13 +104,9 @@ public final class RunPage implements AutoCloseable {
     /**
      * Serves a round until a rater finishes it, or until it is complete and nobody changes it.
      *
+     * @param ready receives the link when people can rate
      * @return false if it was stopped, or if this thread is interrupted
      */
-    public boolean collect(RatingFolder folder, BooleanSupplier stop) {
-        return collect(() -> Annotation.of(folder, notes), _ -> {}, stop);
-    }
-
-    /** @param ready receives the link when people can rate */
     public boolean collect(Supplier<Annotation> opener, Consumer<URI> ready, BooleanSupplier stop) {
         Annotation annotation = rounds.begin(opener);
         try {
@@ -148,11 +145,13 @@ public final class RunPage implements AutoCloseable {
         while (!rounds.isDelivered() && sleep()) { /* the pages ask for it */ }
     }
 
-    /** Shows the count of a blind comparison, or that a pipeline can now be resumed. */
-    public void end(RatingFolder folder) {
-        end(run(folder).isPresent()
-                ? "The ratings are stored. This page continues when the run is resumed."
-                : String.join("\n", RatingSummary.of(folder).lines().reversed()));
+    /**
+     * Shows that a pipeline can now be resumed, or the count of a blind comparison.
+     *
+     * @param count its lines, with the headline last
+     */
+    public void end(RatingFolder folder, Supplier<List<String>> count) {
+        end(run(folder).isPresent() ? STORED : String.join("\n", count.get().reversed()));
     }
 
     @Override public void close() { server.close(); }

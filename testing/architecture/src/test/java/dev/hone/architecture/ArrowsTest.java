@@ -29,7 +29,7 @@ class ArrowsTest {
             Map.entry("tensor", List.of("config")),
             Map.entry("objective", List.of("config", "tensor")),
             Map.entry("model", List.of("config", "decision", "hub", "text", "tensor")),
-            Map.entry("rollout", List.of("config", "hub", "text", "tensor", "model")),
+            Map.entry("rollout", List.of("config", "decision", "hub", "text", "tensor", "model")),
             Map.entry("runtime", List.of("config", "decision", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("reward", List.of("config", "decision", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),

@@ -17,8 +17,8 @@ class GlobalStateTest {
     @Test
     void onlyKnownClassesChangeTheProcess() {
         assertThat(classesWith("System\\.(set[A-Z]|clearProperty|getProperties)")).containsOnly("Main", "JvmDefaults",
-                "TokenizerProperties", "Engine");
+                "TokenizerProperties", "Engine", "StageProcess");
         assertThat(classesWith("\\.setDefault\\(")).containsOnly("Engine", "Nccl", "WindowsDriver");
-        assertThat(classesWith("JvmDefaults\\.apply")).containsOnly("Main", "JobProcess");
+        assertThat(classesWith("JvmDefaults\\.apply")).containsOnly("Main", "JobProcess", "StageProcess");
     }
 }

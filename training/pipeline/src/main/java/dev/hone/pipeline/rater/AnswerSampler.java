@@ -79,25 +79,16 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     public record Draw(PromptRow prompt, int sample, boolean isDelivered) {
         public Draw(PromptRow prompt, int sample) { this(prompt, sample, false); }
 
-        public static Draw greedy(PromptRow prompt) { return new Draw(prompt, -1); }
-
         public static Draw delivered(PromptRow prompt, int sample) { return new Draw(prompt, sample, true); }
 
         /** The same draw with the prompt in the template of another model. */
         public Draw with(PromptRow encoded) { return new Draw(encoded, sample, isDelivered); }
-
-        public boolean isGreedy() { return sample < 0; }
     }
 
     /** @param seconds its share of the time of its batch */
     private record Stored(String key, int[] ids, float[] logProbs, StopReason stop, String text, double seconds) {}
 
-    /** Reads the prompts as a policy's training does. They are in {@link PromptText#training}. */
-    public static PromptText prompts(Config config) {
-        return prompts(config, config.get(ModelSettings.class).model());
-    }
-
-    /** Like {@link #prompts(Config)}, with the template and the system prompt that this model has saved. */
+    /** Reads the prompts into {@link PromptText#training}, with the template and the system prompt of this model. */
     public static PromptText prompts(Config config, Path model) {
         return PromptText.questions(model, config.get(DataSettings.class));
     }
@@ -152,7 +143,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
 
     private static RewardInput input(Draw draw, Stored answer, ReplyDecoder replies) {
         PromptRow row = draw.prompt();
-        Rollout rollout = new Rollout(row.index(), Math.max(0, draw.sample()), row.ids(), answer.ids(),
+        Rollout rollout = new Rollout(row.index(), draw.sample(), row.ids(), answer.ids(),
                 answer.logProbs(), answer.logProbs(), List.of(), answer.stop(), Optional.of(answer.text()));
         return RewardInput.of(row.prompt().prompt(), rollout, row.prompt().facts(), replies);
     }
@@ -228,10 +219,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
                     .or(() -> Optional.of(draw).filter(_ -> asFormerly).map(this::formerKey).map(stored::get));
         }
 
-        private Sampling sampling(Draw draw) {
-            if (draw.isDelivered()) { return delivered; }
-            return draw.isGreedy() ? Sampling.GREEDY : sampled;
-        }
+        private Sampling sampling(Draw draw) { return draw.isDelivered() ? delivered : sampled; }
 
         private String key(Draw draw) {
             Sampling sampling = sampling(draw);
@@ -270,7 +258,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
                 int content = draw.prompt().prompt().prompt().text().hashCode() & Integer.MAX_VALUE;
                 return opened.submit(new Request(draw.prompt().ids(),
                         new GenerationConfig(settings.maxCompletionLength(), 1, sampling(draw), ends),
-                        new DrawKey(content, Math.max(0, draw.sample()), 0)), TokenListener.NONE);
+                        new DrawKey(content, draw.sample(), 0)), TokenListener.NONE);
             }).toList();
             BooleanSupplier done = () -> results.stream().allMatch(CompletableFuture::isDone);
             opened.drive(() -> stop.getAsBoolean() || done.getAsBoolean());
