@@ -28,7 +28,7 @@ class RlhfBuilderTest {
     }
 
     @Test
-    void aProgramStopsResumesAndOpensTheResult() {
+    void aProgramStopsResumesAndOpensTheResult() throws IOException {
         CompletableFuture<Training> started = new CompletableFuture<>();
         try (Training training = builder(60).onProgress(_ -> started.join().requestStop()).start()) {
             started.complete(training);
@@ -39,7 +39,8 @@ class RlhfBuilderTest {
 
         assertThat(steps).containsExactly(2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L);
         assertThat(run.steps()).isEqualTo(4);
-        assertThat(run.report()).content().contains("<h1>" + run.verdict().headline().replace(" %", "\u00a0%"));
+        assertThat(Files.readString(run.report()).replace('\u00a0', ' '))
+                .contains("<h1>The new answers are preferred", run.verdict().headline());
         try (LanguageModel model = LanguageModel.open(run.model())) {
             assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
         }
@@ -64,7 +65,8 @@ class RlhfBuilderTest {
                 });
         assertThatThrownBy(builder::run).hasMessageContaining("the database is down");
         assertThat(builder.resume(true).run().verdict().headline()).contains("the program's rater");
-        assertThat(calls.get()).as("one pair is rated again, and two models are compared").isBetween(82, 82 + 2 * 4);
+        assertThat(calls.get()).as("one pair is rated again; the models and the picks are compared on 4 prompts")
+                .isBetween(82, 82 + 2 * 4 + 2 * 4);
     }
 
     @Test
@@ -85,7 +87,9 @@ class RlhfBuilderTest {
     @Test
     void aRaterNeedNotScoreTheConstantAnswerOfAVerdict() {
         AtomicInteger declined = new AtomicInteger();
-        withoutPairs().with("verdict", true).ratings(64).raterAsReward(true).rater(input -> {
+        // The rater recognises samples by their log-probs, so the comparison must sample too.
+        RlhfBuilder builder = withoutPairs().with("verdict", true).with("answer_temperature", 1);
+        builder.ratings(64).raterAsReward(true).rater(input -> {
             float[] logProbs = input.logProbs();
             if (logProbs.length == 0 || logProbs[0] < 0) { return Score.of(input.answer().length()); }
             declined.incrementAndGet();

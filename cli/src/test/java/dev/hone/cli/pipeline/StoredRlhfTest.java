@@ -53,10 +53,10 @@ class StoredRlhfTest {
         Stream.of("checkpoint-4", "model").map(stage::resolve).forEach(HubFolder::remove);
         Files.delete(stage.resolve("verdict-baseline.json"));
 
-        Cli cli = resume();
+        resume();
 
         assertThat(manifest).contains("verdict_baseline");
-        assertThat(cli.err()).contains("grpo: continues");
+        assertThat(out.resolve("pipeline.log")).content().contains("grpo: continues");
         assertThat(stage.resolve("model/model.safetensors")).hasBinaryContent(unbroken);
         assertThat(stage.resolve("verdict-baseline.json")).content().contains("first model").doesNotContain("replaced");
     }
@@ -65,8 +65,8 @@ class StoredRlhfTest {
     void aStoppedRunContinuesOnlyItsLastStage() throws IOException {
         copy("f3661ea5/rlhf-stopped");
         Cli cli = resume();
-        assertThat(cli.lines()).filteredOn(line -> line.contains("already done")).hasSize(3);
-        assertThat(cli.err()).contains("resuming after step 3");
+        assertThat(cli.err().lines()).filteredOn(line -> line.contains("already done")).hasSize(3);
+        assertThat(out.resolve("pipeline.log")).content().contains("resuming after step 3");
         TinyRlhf.assertSameWeights(out.resolve("grpo/model/model.safetensors"),
                 original.resolveSibling("rlhf-stopped-end.safetensors"), 1e-6f);
     }
@@ -76,7 +76,7 @@ class StoredRlhfTest {
     void theSameCommandFindsAllStagesDone(String release) throws IOException {
         copy(release + "/rlhf-finished");
         for (Cli cli : List.of(resume(), resume())) { // the first one adds today's digests
-            assertThat(cli.lines()).filteredOn(line -> line.contains("already done"))
+            assertThat(cli.err().lines()).filteredOn(line -> line.contains("already done"))
                     .hasSize(Files.exists(original.resolve("compare")) ? 5 : 4);
         }
         assertThat(out.resolve("model/model.safetensors"))
