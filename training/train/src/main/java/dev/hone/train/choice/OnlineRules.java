@@ -25,6 +25,8 @@ final class OnlineRules {
     private static final int PATIENCE = 3;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
+    /** Measured: a few hundred ratings teach a reward model little content, and the policy then loses it. */
+    private static final double RATED_BETA = 0.3;
 
     private OnlineRules() {}
 
@@ -51,7 +53,8 @@ final class OnlineRules {
         double adapter = safety ? 0.2 : 0.35; // a faster policy forgets its refusals
         LearningRate.choose(run, run.isFull() ? 0.1 : adapter, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
-            run.chosen.put("beta", 0.05);
+            boolean rated = run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.rated();
+            run.chosen.put("beta", rated ? RATED_BETA : 0.05);
             run.rehearse(REHEARSED);
             if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
         }

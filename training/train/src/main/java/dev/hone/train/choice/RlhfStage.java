@@ -22,9 +22,10 @@ public sealed interface RlhfStage {
     /**
      * @param longestAnswer among the preferred answers, in tokens
      * @param completions the most that the steps may sample; empty for no limit
+     * @param rated whether the rule for a reward model from the rater's ratings applies
      */
-    record Policy(int longestAnswer, OptionalInt completions) implements RlhfStage {
-        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty()); }
+    record Policy(int longestAnswer, OptionalInt completions, boolean rated) implements RlhfStage {
+        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty(), false); }
 
         /** Answers may be half as long again as the preferred ones. */
         public int completionLength() { return 16 * (int) Math.ceil(1.5 * (longestAnswer + 1) / 16); }

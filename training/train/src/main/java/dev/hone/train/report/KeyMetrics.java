@@ -120,8 +120,11 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
             OptionalDouble rate) {
         Advice remedy = remedy(history, step, rate);
         String metric = history.names().contains("reward") ? "reward" : "loss";
+        // A few reversed pairs make a scorer's loss noisy, so its accuracy shows progress earlier.
+        boolean learned = MetricChange.of(history, noise, "accuracy", step, Duration.ZERO)
+                .filter(change -> change.isClear() && change.last() > change.first()).isPresent();
         return MetricChange.of(history, noise, metric, step, Duration.ZERO)
-                .filter(change -> step >= ENOUGH_STEPS && (change.isNoise()
+                .filter(change -> step >= ENOUGH_STEPS && !learned && (change.isNoise()
                         || Math.abs(change.last() - change.first()) < SMALL_CHANGE * Math.abs(change.first())))
                 .map(change -> new Advice("the " + change.heldOut(metric) + " has hardly moved. " + remedy.action(),
                         remedy.changes()));

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -86,9 +87,9 @@ public final class Collapse {
                 * Math.sqrt(both * (1 - both) * (1.0 / before.size() + 1.0 / after.size()));
     }
 
-    /** Whether no sign has come half of the way to a collapse. */
-    static boolean isHealthy(List<Text> before, List<Text> after) {
-        return Stream.of(Sign.values())
+    /** Whether none of these signs has come half of the way to a collapse. */
+    static boolean isHealthy(Set<Sign> signs, List<Text> before, List<Text> after) {
+        return signs.stream()
                 .allMatch(sign -> sign.share(after) < sign.limit / 2 || rise(sign, before, after) < RISE / 2);
     }
 

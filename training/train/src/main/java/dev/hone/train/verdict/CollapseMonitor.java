@@ -5,10 +5,12 @@ import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.report.RolloutPicks;
 import dev.hone.train.report.RunListener;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ public final class CollapseMonitor implements RunListener, Stateful {
     private final boolean restores;
     private final BiConsumer<Long, String> warn;
     private final long total;
+    private final Set<Collapse.Sign> watched = EnumSet.allOf(Collapse.Sign.class);
     private List<Collapse.Text> start;
     private List<Collapse.Text> recent = List.of();
     private long nextSave = 1;
@@ -49,6 +52,12 @@ public final class CollapseMonitor implements RunListener, Stateful {
         this.warn = warn;
     }
 
+    /**
+     * Leaves a common form of the answers to a later comparison. Raters can want it, such as a greeting, and only the
+     * comparison knows their preferred answers.
+     */
+    void allowCommonForm() { watched.remove(Collapse.Sign.UNIFORM); }
+
     /** The step has not begun, so the weights in memory have generated these completions. */
     @Override public void answers(long step, List<Map<String, Object>> rows) {
         List<Collapse.Text> texts = rows.stream().filter(row -> !row.containsKey(RolloutPicks.BY))
@@ -64,12 +73,12 @@ public final class CollapseMonitor implements RunListener, Stateful {
         }
         recent = window(texts);
         long done = step - 1;
-        List<Collapse.Sign> signs = Collapse.signs(start, recent);
+        List<Collapse.Sign> signs = Collapse.signs(start, recent).stream().filter(watched::contains).toList();
         if (!signs.isEmpty() && collapse.isEmpty() && recent.size() >= WINDOW / 2) {
             report(new Found((int) done, signs.getFirst().describe(start, recent)));
         }
-        if ((restores || total >= LEAST_STEPS) && done >= nextSave && Collapse.isHealthy(start, recent)
-                && Collapse.isHealthy(start, texts)) {
+        if ((restores || total >= LEAST_STEPS) && done >= nextSave && Collapse.isHealthy(watched, start, recent)
+                && Collapse.isHealthy(watched, start, texts)) {
             nextSave = done + Math.min(2 * done, Math.ceilDiv(total, SAVES)); // a rate that is too high shows early
             save(done);
         }

@@ -271,7 +271,7 @@ public final class RunCheck {
                 return false;
             }
         };
-        return new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
+        CollapseMonitor monitor = new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
                 steps, restores, tolerant, (step, sign) -> {
                     known.add(CheckResult.doubtful(CheckName.COLLAPSE,
                             "during training, the policy collapsed after step " + step + ": " + sign));
@@ -279,6 +279,8 @@ public final class RunCheck {
                             Notice.warning("collapse", "the policy is collapsing after step " + step + ": " + sign
                                     + ". The last healthy weights are in " + healthy()));
                 });
+        if (settings.run().defersVerdict()) { monitor.allowCommonForm(); }
+        return monitor;
     }
 
     private String healthy() {

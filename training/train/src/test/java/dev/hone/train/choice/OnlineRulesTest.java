@@ -50,6 +50,13 @@ class OnlineRulesTest {
     }
 
     @Test
+    void aRewardModelFromFewRatingsKeepsThePolicyNearer() {
+        assertThat(choose(300, 0, STAGE, Map.of())).containsEntry("beta", 0.05);
+        assertThat(choose(300, 0, Optional.of(new RlhfStage.Policy(40, OptionalInt.empty(), true)), Map.of()))
+                .containsEntry("beta", 0.3);
+    }
+
+    @Test
     void aSingleRunOnACpuIsShort() {
         assertThat(choose(500, 0, Optional.empty(), Map.of("reward", "numeric_match"))).containsEntry("max_steps", 48);
         assertThat(choose(500, 0, Optional.empty(), Map.of("reward_model", "judge"))).containsEntry("max_steps", 36);
@@ -57,7 +64,7 @@ class OnlineRulesTest {
 
     @Test
     void aRaterGetsNoMoreCompletionsThanAllowedAndCountsAsLearned() {
-        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600))),
+        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600), false)),
                 Map.of("time_budget", "1d", "per_device_train_batch_size", 16))).containsEntry("max_steps", 37)
                 .containsKeys("beta", "rehearsal_rows");
     }

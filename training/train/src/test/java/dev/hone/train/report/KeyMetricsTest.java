@@ -103,6 +103,16 @@ class KeyMetricsTest {
     }
 
     @Test
+    void aScorerWhoseAccuracyRoseClearlyGetsNoAdvice() {
+        noise.heldOut(400);
+        row(0, Map.of("eval_loss", 0.6, "eval_accuracy", 0.6));
+        row(10, Map.of("loss", 0.6, "eval_loss", 0.6, "accuracy", 0.6, "eval_accuracy", 0.61));
+        row(20, Map.of("loss", 0.6, "eval_loss", 0.6, "accuracy", 0.8, "eval_accuracy", 0.8));
+        assertThat(KeyMetrics.stagnation(history, noise, 10, 1e-3)).isPresent();
+        assertThat(KeyMetrics.stagnation(history, noise, 20, 1e-3)).isEmpty();
+    }
+
+    @Test
     void whatMattersFollowsFromWhatIsMeasured() {
         assertThat(KeyMetrics.of(List.of("loss", "grad_norm", "entropy", "mean_token_accuracy")).names())
                 .containsExactly("loss", "mean_token_accuracy", "entropy");

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -64,6 +65,22 @@ class CollapseTest {
         assertThat(signs(i -> text + VARIED.get(i) + " A long winter follows the short summer in this town. " + text,
                 "", false))
                 .contains(Collapse.Sign.REPETITION);
+    }
+
+    private static boolean endsTheRun(IntFunction<String> text, boolean allowsCommonForm) {
+        CollapseMonitor monitor = new CollapseMonitor(texts(VARIED::get, "", false), 10, true, () -> true, (_, _) -> {});
+        if (allowsCommonForm) { monitor.allowCommonForm(); }
+        monitor.answers(1, IntStream.range(0, 32)
+                .mapToObj(i -> Map.<String, Object>of("prompt", "p" + i, "completion", text.apply(i))).toList());
+        return monitor.hasCollapsed();
+    }
+
+    @Test
+    void beforeAComparisonACommonFormEndsNoRun() {
+        IntFunction<String> greeting = i -> "Yes, my friend! The answer is " + i;
+        assertThat(endsTheRun(greeting, false)).isTrue();
+        assertThat(endsTheRun(greeting, true)).isFalse();
+        assertThat(endsTheRun(_ -> "No.", true)).isTrue();
     }
 
     @Test
