@@ -121,7 +121,9 @@ public final class ServeCommand extends Command {
                         "Each candidate takes a place in the queue.")
                 .require(images.isEmpty() || folders.get().anyMatch(ServeCommand::sees), "image_processor", images,
                         "no value, because each model reads only text", "Remove it, or serve a model that sees.")
-                .require(input.isEmpty() || picks.rewardModel().isPresent() || folders.get().anyMatch(ScoringModel::isIn),
+                .require(
+                        input.isEmpty() || picks.rewardModel().isPresent()
+                                || folders.get().anyMatch(ScoringModel::isIn),
                         "scorer_input", input,
                         "no value, because no model has a score head", "Remove it, or serve a reward model.")
                 .done();

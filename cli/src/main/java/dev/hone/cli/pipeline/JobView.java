@@ -54,7 +54,8 @@ final class JobView implements Notices {
     }
 
     /** A stage's stream has only texts. Those of ranks come from other processes. */
-    @Override public void accept(String text) { note(text, Notice.parse(text).isWarning() || text.startsWith("hone: ")); }
+    @Override
+    public void accept(String text) { note(text, Notice.parse(text).isWarning() || text.startsWith("hone: ")); }
 
     @Override public void notice(Notice notice) {
         note(notice.line(), notice.isWarning() || notice.code().equals(PipelineEstimate.SUMMARY));
@@ -82,7 +83,9 @@ final class JobView implements Notices {
     /** After people's ratings, the pipeline passes its finished stages again. They keep their one line. */
     void ended(String title, StageResult result) {
         boolean first = finished.add(result.stage().name());
-        if (first || result.state() != StageResult.State.ALREADY_DONE) { show(title + ": " + result.summary() + steps); }
+        if (first || result.state() != StageResult.State.ALREADY_DONE) {
+            show(title + ": " + result.summary() + steps);
+        }
         steps = "";
     }
 

@@ -92,9 +92,7 @@ public final class PipelineOutput implements Pipeline.Listener {
         try (Collective group = process.join(1)) {
             Optional<Cluster> cluster = process.rank().map(rank -> new Cluster(rank, group))
                     .filter(each -> each.agreesOn(words));
-            if (cluster.isPresent()) {
-                return group.isFirst() ? lead(cluster.get(), command) : follow(cluster.get());
-            }
+            if (cluster.isPresent()) { return group.isFirst() ? lead(cluster.get(), command) : follow(cluster.get()); }
         }
         return command.applyAsInt(Optional.empty());
     }
@@ -120,7 +118,8 @@ public final class PipelineOutput implements Pipeline.Listener {
     }
 
     /** @param commands by their labels, for a run that has reached its end */
-    int run(Function<BooleanSupplier, PipelineRun> pipeline, Function<PipelineRun, Map<String, List<String>>> commands) {
+    int run(Function<BooleanSupplier, PipelineRun> pipeline,
+            Function<PipelineRun, Map<String, List<String>>> commands) {
         String remedy = "resume";
         try (Interrupts interrupts = terminal.listen()) {
             PipelineRun run = Log.divertedTo(view, () -> pipeline.apply(interrupts::requested));
@@ -176,7 +175,9 @@ public final class PipelineOutput implements Pipeline.Listener {
             if (!added.containsKey(key) && !key.matches("from|enough.ratings|(.*\\.)?stop.at")) {
                 command.add(word);
             } else if (!word.contains("=") && i + 1 < words.size()
-                    && words.get(i + 1).matches(key.equals("from") ? ".*" : "true|false|[\\d.][\\d.e-]*")) { i++; }
+                    && words.get(i + 1).matches(key.equals("from") ? ".*" : "true|false|[\\d.][\\d.e-]*")) {
+                i++;
+            }
         }
         command.addAll(TrainingChoice.flags(added));
         terminal.note(label + " with: " + typed(command));

@@ -58,8 +58,9 @@ final class RatingPage implements AutoCloseable {
         }
         RunPage open = page.get();
         try {
-            return Heartbeat.pausedDuring(terminal, () -> open.collect(() -> Annotation.of(folder.get(), terminal::note),
-                    link -> terminal.note("rate the answers: " + link), stop));
+            return Heartbeat.pausedDuring(terminal,
+                    () -> open.collect(() -> Annotation.of(folder.get(), terminal::note),
+                            link -> terminal.note("rate the answers: " + link), stop));
         } catch (ConfigException refused) { // usually the board or hone annotate already serves these answers
             Notice.warning("annotation", "the page cannot open here: " + refused.getMessage()).sendTo(terminal::note);
             return false;

@@ -26,12 +26,14 @@ record TestAnswers(SequencedMap<String, List<Answer>> byModel) {
         List<String> lines = new ArrayList<>();
         if (after.length > 1) {
             Comparison gain = Comparison.of(after, before);
-            lines.add(String.format(Locale.ROOT, "%s against %s: %+.0f points on %d prompts (95 %% interval %+.0f to %+.0f)",
+            lines.add(String.format(Locale.ROOT,
+                    "%s against %s: %+.0f points on %d prompts (95 %% interval %+.0f to %+.0f)",
                     models.getLast(), models.getFirst(), 100 * gain.difference(), after.length,
                     100 * gain.interval().low(), 100 * gain.interval().high()));
         }
         IntStream.range(0, after.length).filter(row -> before[row] != after[row]).findFirst().ifPresent(row -> {
-            lines.add("The first prompt with only one good answer: " + byModel.lastEntry().getValue().get(row).prompt.strip());
+            lines.add("The first prompt with only one good answer: "
+                    + byModel.lastEntry().getValue().get(row).prompt.strip());
             for (String model : models) {
                 Answer answer = Objects.requireNonNull(byModel.get(model)).get(row);
                 lines.add("  " + model + (answer.good ? " (good): " : " (bad): ") + answer.text.strip());

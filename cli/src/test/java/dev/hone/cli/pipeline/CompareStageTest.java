@@ -129,7 +129,8 @@ class CompareStageTest {
     void aRaterJudgesThePicksAndTheTrainingDefersItsVerdict() throws IOException {
         Path mixed = Files.write(folder.resolve("mixed.jsonl"), IntStream.range(0, 40)
                 .mapToObj(i -> RowImages.line(Map.of("prompt", "Say " + i / 5 + ":", "completion", i % 5 < 2
-                        ? " red." : " cat.")))
+                        ? " red."
+                        : " cat.")))
                 .toList());
         write("command: sft, max_steps: 60, per_device_train_batch_size: 40, learning_rate: 1e-2,"
                 + " verdict_deferred: true, data: " + mixed,
@@ -138,7 +139,8 @@ class CompareStageTest {
                 compare("rater: 'regex(red),regex(pattern=\"red|cat\", as=word)', reward_model: stage reward, best_of: 6"));
 
         Cli cli = run();
-        assertThat(cli.out()).as(cli.err()).containsPattern("picks from 6 answers .*: \\d\\d wins, \\d+ ties?, 0 losses");
+        assertThat(cli.out()).as(cli.err())
+                .containsPattern("picks from 6 answers .*: \\d\\d wins, \\d+ ties?, 0 losses");
         assertThat(out.resolve("pipeline.html")).content().contains("picks from 6 answers");
         assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).isEmpty();
 

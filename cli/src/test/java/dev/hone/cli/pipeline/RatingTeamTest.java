@@ -31,7 +31,8 @@ class RatingTeamTest {
     private Path out() { return folder.resolve("run"); }
 
     private Path prompts(int first, int end) throws IOException {
-        return Files.write(folder.resolve("prompts.txt"), IntStream.range(first, end).mapToObj(i -> "Ask " + i).toList());
+        return Files.write(folder.resolve("prompts.txt"),
+                IntStream.range(first, end).mapToObj(i -> "Ask " + i).toList());
     }
 
     private Cli rlhf(String flags) {

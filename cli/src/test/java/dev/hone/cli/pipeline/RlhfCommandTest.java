@@ -151,7 +151,8 @@ class RlhfCommandTest {
         Cli cli = rlhf("rehearsed", pairs, "--rehearsal_rows", "1", "--grpo.max_steps", "1", "--verdict", "false");
 
         assertThat(cli.code()).as(cli.err()).isZero();
-        assertThat(log("rehearsed").lines().filter(line -> line.contains("the initial model answers 0 prompts"))).hasSize(2)
+        assertThat(log("rehearsed").lines().filter(line -> line.contains("the initial model answers 0 prompts")))
+                .hasSize(2)
                 .allMatch(line -> line.endsWith("demonstrations/rehearsed-answers.json"));
     }
 

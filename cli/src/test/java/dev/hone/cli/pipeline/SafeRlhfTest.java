@@ -43,7 +43,8 @@ class SafeRlhfTest {
 
     private Cli rlhf(Path preferences, String flags) {
         return Cli.run(("rlhf --model " + Cli.MODEL + " --preferences " + preferences + " --out " + out()
-                + " --chat_template none --dtype fp32 --threads 1 --tensorboard false --verbose true " + flags).split(" "));
+                + " --chat_template none --dtype fp32 --threads 1 --tensorboard false --verbose true " + flags)
+                .split(" "));
     }
 
     private List<String> stages(Cli cli) {

@@ -70,8 +70,10 @@ class RlhfRecipeTest {
         SourceFiles.restaurants(folder, 80);
         Cli run = recipe(SHORT + " --device cpu --threads 1");
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.err()).containsSubsequence("] demonstrations", "] sft", "] reward", "] gate", "] grpo", "] compare");
-        assertThat(run.out()).containsPattern("good answers\\s+input +0 %\\s+sft .*\\s+result .*\\s+result against sft: ");
+        assertThat(run.err()).containsSubsequence("] demonstrations", "] sft", "] reward", "] gate", "] grpo",
+                "] compare");
+        assertThat(run.out())
+                .containsPattern("good answers\\s+input +0 %\\s+sft .*\\s+result .*\\s+result against sft: ");
         List<String> names = Results.rows(folder.resolve("runs/rlhf-data/test.jsonl"), 100).stream()
                 .map(row -> row.path("prompt").asString().replaceFirst("(?s),.*", "")).toList();
         assertThat(folder.resolve("runs/rlhf/test/result-greedy/answers.jsonl")).content().contains(names);

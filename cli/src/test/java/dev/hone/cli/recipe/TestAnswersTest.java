@@ -20,13 +20,15 @@ class TestAnswersTest {
     void theResultIsComparedWithTheModelBeforeIt() {
         TestAnswers answers = answers("-----", "++---", "+-+++");
         assertThat(answers.table()).extracting(row -> row.get("good answers")).containsExactly("0 %", "40 %", "80 %");
-        assertThat(answers.lines().getFirst()).startsWith("result against sft: +40 points on 5 prompts (95 % interval -");
+        assertThat(answers.lines().getFirst())
+                .startsWith("result against sft: +40 points on 5 prompts (95 % interval -");
     }
 
     @Test
     void theExampleCanAlsoBeALoss() {
         assertThat(answers("-----", "++---", "+-+++").lines()).endsWith(
-                "The first prompt with only one good answer: prompt 1", "  sft (good): sft 1", "  result (bad): result 1");
+                "The first prompt with only one good answer: prompt 1", "  sft (good): sft 1",
+                "  result (bad): result 1");
     }
 
     @Test

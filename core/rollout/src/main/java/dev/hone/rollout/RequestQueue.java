@@ -30,7 +30,9 @@ final class RequestQueue {
     }
 
     /** The driver takes no requests during the call. */
-    synchronized <T> T together(Supplier<T> adding) { return adding.get(); }
+    synchronized <T> T together(Supplier<T> adding) {
+        return adding.get();
+    }
 
     /** Puts requests back at the head of the queue. */
     synchronized void putBack(List<ActiveRow> begun) {

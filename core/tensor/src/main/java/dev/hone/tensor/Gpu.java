@@ -67,7 +67,9 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     }
 
     /** Whether the driver and the first GPU are new enough. Does not load libtorch. */
-    static boolean driven() { return CudaDriver.version().orElse(0) >= DRIVER && count() > 0 && tooOld(0).isEmpty(); }
+    static boolean driven() {
+        return CudaDriver.version().orElse(0) >= DRIVER && count() > 0 && tooOld(0).isEmpty();
+    }
 
     /** The problem of a GPU for which libtorch has no kernels. */
     static Optional<Problem> tooOld(int index) {

@@ -234,8 +234,8 @@ public final class RunStarter {
             if (process.isAlive()) {
                 return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation()
                         || run.job().isPresent()
-                        ? "running"
-                        : "starting");
+                                ? "running"
+                                : "starting");
             }
             if (JavaProcess.wasStopped(process, run.folder().root().resolve(RunFinder.LOG))) {
                 return Optional.of("stopped");

@@ -156,7 +156,8 @@ public final class ServedModels implements AutoCloseable {
         int candidates = body.whole("best_of", 1, most).map(Long::intValue).orElse(most);
         int replies = Math.max(1, GenerationFields.MOST_SAMPLES / candidates);
         if (body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L) > replies) {
-            throw body.wrong("n", "at most " + replies + " with " + candidates + " candidates each: lower n or best_of");
+            throw body.wrong("n",
+                    "at most " + replies + " with " + candidates + " candidates each: lower n or best_of");
         }
         ((ObjectNode) body.json()).remove("best_of");
         boolean onlyReads = body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L));

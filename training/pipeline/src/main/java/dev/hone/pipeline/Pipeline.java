@@ -127,7 +127,9 @@ public final class Pipeline {
                 .filter(stage -> state.find(stage).filter(Entry::done).isEmpty()).findFirst();
         Discarded lost = Discarded.by(decisions);
         if (!lost.isEmpty() && (settings.resume() || interrupted.isPresent())) {
-            String dates = lost.dependsOnDates() ? " If only the dates of files are new, add --resume_anyway true." : "";
+            String dates = lost.dependsOnDates()
+                    ? " If only the dates of files are new, add --resume_anyway true."
+                    : "";
             return Optional.of(new Problem("out", "changes that need new training",
                     "the settings and inputs of the earlier run", plan.out().toString(),
                     "Restore them, or add --overwrite true. It discards " + lost.text() + "." + dates));
@@ -299,7 +301,8 @@ public final class Pipeline {
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
-        TrainingJob.RunContext context = new TrainingJob.RunContext(words, log, stop, Collective.ALONE, config.origins(),
+        TrainingJob.RunContext context = new TrainingJob.RunContext(words, log, stop, Collective.ALONE,
+                config.origins(),
                 Stream.concat(listener.ofStages().stream(), Stream.of(progress)).toList(), List.of());
         Stage.Outcome outcome = StageLaunch.isNeeded(plan, stage, cluster)
                 ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))

@@ -87,9 +87,7 @@ public final class Http implements AutoCloseable {
         this(authorization, new Proxies(System.getenv()));
     }
 
-    Http(Function<URI, Optional<String>> authorization, Proxies proxies) {
-        this(authorization, proxies, AUTHORITIES);
-    }
+    Http(Function<URI, Optional<String>> authorization, Proxies proxies) { this(authorization, proxies, AUTHORITIES); }
 
     Http(Function<URI, Optional<String>> authorization, Proxies proxies, Authorities authorities) {
         this.authorities = authorities;

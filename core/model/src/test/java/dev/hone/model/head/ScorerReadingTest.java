@@ -121,7 +121,8 @@ class ScorerReadingTest {
             assertThatThrownBy(() -> encoder(model, folder).encode(row, DataKind.GRADED))
                     .hasMessageContainingAll("no such role", "system_prompts=false");
         }
-        try (RewardModel model = load(folder).reading(ScorerReading.of(folder, "", Map.of("system_prompts", "false")))) {
+        try (RewardModel model = load(folder)
+                .reading(ScorerReading.of(folder, "", Map.of("system_prompts", "false")))) {
             assertThat(encoder(model, folder).encode(row, DataKind.GRADED).sequences()).hasSize(1);
         }
     }

@@ -46,7 +46,8 @@ final class PickedEvents {
     private int pick(int reply) {
         List<BestOf.Candidate> candidates = finished.entrySet().stream()
                 .filter(each -> each.getKey() % replies == reply).map(Map.Entry::getValue)
-                .map(each -> new BestOf.Candidate(each.toMessage(), each.end() != Reply.End.LENGTH && !each.malformed()))
+                .map(each -> new BestOf.Candidate(each.toMessage(),
+                        each.end() != Reply.End.LENGTH && !each.malformed()))
                 .toList();
         return bestOf.pick(prompt, candidates) * replies + reply;
     }

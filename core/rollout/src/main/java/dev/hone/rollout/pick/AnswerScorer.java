@@ -120,7 +120,8 @@ public final class AnswerScorer implements BestOf.Scorer, AutoCloseable {
                     ? encoder.encode(steps(sample.prompt(), answer.content(), model.meaning()), DataKind.STEPS)
                     : encoder.encode(sample, DataKind.GRADED);
         } catch (DataException unreadable) {
-            throw new DataException("the reward model cannot read the dialogue: " + unreadable.getMessage(), unreadable);
+            throw new DataException("the reward model cannot read the dialogue: " + unreadable.getMessage(),
+                    unreadable);
         }
         int length = row.sequence(0).length();
         if (length <= window) { return row; }

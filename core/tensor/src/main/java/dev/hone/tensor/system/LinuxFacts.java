@@ -30,7 +30,8 @@ record LinuxFacts(Path root, LongSupplier total) implements SystemFacts {
     @Override public int fastCores(int processors) {
         List<Integer> allowed = SystemFiles.numbers(SystemFiles.allowedProcessors(root));
         int first = allowed.isEmpty() ? 0 : allowed.getFirst();
-        long threads = SystemFiles.numbers(read("sys/devices/system/cpu/cpu" + first + "/topology/thread_siblings_list"))
+        long threads = SystemFiles
+                .numbers(read("sys/devices/system/cpu/cpu" + first + "/topology/thread_siblings_list"))
                 .stream().filter(sibling -> allowed.isEmpty() || allowed.contains(sibling)).count();
         return Math.max(1, processors / (int) Math.max(1, threads));
     }

@@ -81,7 +81,9 @@ public record Item(String id, List<Message> prompt, List<String> answers, String
     }
 
     /** The order of earlier versions, for the records that they have left open in a browser. */
-    public List<Integer> legacyOrder(String annotator) { return shuffled(31L * id.hashCode() + annotator.hashCode()); }
+    public List<Integer> legacyOrder(String annotator) {
+        return shuffled(31L * id.hashCode() + annotator.hashCode());
+    }
 
     private List<Integer> shuffled(long seed) {
         List<Integer> order = new ArrayList<>(IntStream.range(0, answers.size()).boxed().toList());

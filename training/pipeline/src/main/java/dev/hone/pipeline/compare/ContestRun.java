@@ -43,7 +43,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         double seconds = looks.extended() ? Double.POSITIVE_INFINITY : settings().seconds();
         if (!asked.isEmpty() && Double.isFinite(seconds)) { // another limit must not change people's prompts
             draws = draws.subList(0, asked.size() < rated.size()
-                    ? draws.indexOf(rated.get(asked.size())) : draws.size());
+                    ? draws.indexOf(rated.get(asked.size()))
+                    : draws.size());
             seconds = Double.POSITIVE_INFINITY;
         }
         Optional<List<Rater.Group>> written = writer.groups(draws, GENERATING * seconds);
@@ -63,7 +64,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         if (result.isEmpty() || settings().bestOf() == 1) { return result; }
         return new PickCheck(writer, rater.orElseThrow())
                 .measure(result.get().winner(), rated.subList(0, groups.size()),
-                GENERATING * (seconds - (System.nanoTime() - begun) / 1e9)).map(result.get()::with);
+                        GENERATING * (seconds - (System.nanoTime() - begun) / 1e9))
+                .map(result.get()::with);
     }
 
     private Optional<Contest> rank(List<Rater.Group> groups, List<Rater.Group> samples, ContestPrompts input,

@@ -103,8 +103,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         };
         return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim())
                 .orElse(relation
-                + match.rival().name() + " (won " + match.count().plain().wins() + ", lost "
-                + match.count().plain().losses() + ")");
+                        + match.rival().name() + " (won " + match.count().plain().wins() + ", lost "
+                        + match.count().plain().losses() + ")");
     }
 
     private void addChecks(Match won, List<Check> checks) {
@@ -149,8 +149,10 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         if (count().interval().low() >= 0.5 - MARGIN && count().interval().high() <= 0.5 + MARGIN) {
             return Verdict.of(Outcome.SAME, "no difference that matters; " + reason, checks, retrain);
         }
-        String few = count().prompts() < CheckBudget.LEAST_ROWS ? ", because a decision needs " + CheckBudget.LEAST_ROWS
-                + " prompts" : "";
+        String few = count().prompts() < CheckBudget.LEAST_ROWS
+                ? ", because a decision needs " + CheckBudget.LEAST_ROWS
+                        + " prompts"
+                : "";
         return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks,
                 count().plain().ties() == count().prompts() && few.isEmpty() ? retrain : continuing);
     }

@@ -37,7 +37,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
         Path scorer = settings().rewardModel().orElseThrow();
         if (Rater.rewards(settings().rater()).stream()
                 .anyMatch(each -> each.settings() instanceof ModelReward.Settings model
-                && InputDigests.of(List.of(files(model.path()))).equals(InputDigests.of(List.of(files(scorer)))))) {
+                        && InputDigests.of(List.of(files(model.path())))
+                                .equals(InputDigests.of(List.of(files(scorer)))))) {
             return unmeasured("the reward model would judge its own picks");
         }
         if (seconds <= 0) { return unmeasured("the time limit has passed"); }
@@ -76,7 +77,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
                 candidates.addFirst(usual.get(i));
                 Sample row = draws.get(i).prompt().prompt();
                 int best = bestOf.pick(row.prompt() instanceof Passage.Dialogue turns
-                        ? turns : new Passage.Dialogue(row.messages()),
+                        ? turns
+                        : new Passage.Dialogue(row.messages()),
                         candidates.stream().map(answer -> new BestOf.Candidate(answer.parts().toMessage(0),
                                 answer.stop() != StopReason.LENGTH && !answer.parts().isMalformed())).toList());
                 groups.add(new Rater.Group(row, List.of(KIND, "usual"), List.of(candidates.get(best), usual.get(i))));

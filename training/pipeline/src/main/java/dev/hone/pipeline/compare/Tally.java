@@ -30,5 +30,6 @@ record Tally(WinCount plain, boolean repeated) {
         return open ? Comparison.Verdict.NO_DIFFERENCE : plain.verdict();
     }
 
-    @Override public String toString() { return plain.describe(interval(), repeated ? ", for repeated looks" : ""); }
+    @Override
+    public String toString() { return plain.describe(interval(), repeated ? ", for repeated looks" : ""); }
 }

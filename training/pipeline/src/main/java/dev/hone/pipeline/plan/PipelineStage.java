@@ -42,9 +42,13 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     }
 
     /** Whether a training has saved its model, but has not completed its verdict. */
-    public boolean lacksCheck() { return makesModel() && Verdict.read(folder).filter(Verdict::isUnfinished).isPresent(); }
+    public boolean lacksCheck() {
+        return makesModel() && Verdict.read(folder).filter(Verdict::isUnfinished).isPresent();
+    }
 
-    public PipelineStage with(Config other) { return new PipelineStage(name, kind, section, shared, uses, folder, other); }
+    public PipelineStage with(Config other) {
+        return new PipelineStage(name, kind, section, shared, uses, folder, other);
+    }
 
     /** The settings as text. */
     public Map<String, String> settings() {

@@ -26,8 +26,9 @@ public record RemainingPlan(List<Notice> notices, Map<String, Double> seconds) {
         Path unrated = stage.folder().resolve(RatingStage.UNRATED);
         Map<String, String> files = new HashMap<>();
         rest.stream().filter(each -> each.kind() instanceof RatingStage)
-                .forEach(round -> round.kind().files().forEach(name -> files.put(round.folder().resolve(name).toString(),
-                        (Files.exists(unrated) ? unrated : stage.folder()).resolve(name).toString())));
+                .forEach(
+                        round -> round.kind().files().forEach(name -> files.put(round.folder().resolve(name).toString(),
+                                (Files.exists(unrated) ? unrated : stage.folder()).resolve(name).toString())));
         PipelineEstimate estimate = new StageEstimator(plan, site, StageEstimator.Rows.READ).withSamples(files)
                 .estimate(runs.and(each -> rest.indexOf(each) > 0));
         if (estimate.faults().isEmpty() && !estimate.stages().isEmpty()) {

@@ -141,7 +141,8 @@ public final class StageEstimator {
                 each -> RunEstimate.fileSeconds(each.model()) + each.seconds(site.hardware(each.model(), 1))).sum()));
         inferences.stream().map(each -> MemoryNeed.of(each, site.hardware(each.model(), 1)))
                 .max(Comparator.comparingDouble(MemoryNeed::least))
-                .ifPresent(memory -> spend(new StageNeed(stage.name(), false, memory, 0, 0, seconds, Optional.empty())));
+                .ifPresent(
+                        memory -> spend(new StageNeed(stage.name(), false, memory, 0, 0, seconds, Optional.empty())));
     }
 
     private void addTraining(PipelineStage stage, RunPlan run) {

@@ -44,9 +44,7 @@ record RatedPairs(RatingStage.Settings settings, String rater, Path folder) {
     void requireComparable(List<AnswerSet> sets, Notices notices) {
         List<Cause> causes = sets.stream().flatMap(set -> cause(counted(set)).stream()).toList();
         if (isNearlyAll(causes, sets.size())) { throw failure(causes, sets.size(), "The rater was not asked"); }
-        if (2 * causes.size() > sets.size()) {
-            notices.notice(Notice.warning("data", shortage(causes, sets.size())));
-        }
+        if (2 * causes.size() > sets.size()) { notices.notice(Notice.warning("data", shortage(causes, sets.size()))); }
     }
 
     /** Writes the files of {@link RatingStage#UNRATED}, as if the first answer won each pair. */

@@ -34,9 +34,7 @@ public record RoundPair(AnswerSet set, boolean heldOut) {
         List<Boolean> judged = folder.rankings(different.stream().map(RoundPair::set).toList()).stream()
                 .map(each -> each.state() != Ranking.State.OPEN && each.state() != Ranking.State.EQUAL).toList();
         int room = settings.ratings() / 2 - pairs.size() - Collections.frequency(judged, true);
-        for (int i = 0; i < different.size(); i++) {
-            if (judged.get(i) || room-- > 0) { pairs.add(different.get(i)); }
-        }
+        for (int i = 0; i < different.size(); i++) { if (judged.get(i) || room-- > 0) { pairs.add(different.get(i)); } }
         return pairs;
     }
 

@@ -22,7 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ResultModel {
     private static final String MODEL = "model";
     private static final String ADAPTER = MODEL + RunFolder.ADAPTER;
-    private static final Pattern WEIGHTS = Pattern.compile(".*\\.(safetensors|gguf|pth|onnx|h5|msgpack)|.*model.*\\.bin");
+    private static final Pattern WEIGHTS = Pattern
+            .compile(".*\\.(safetensors|gguf|pth|onnx|h5|msgpack)|.*model.*\\.bin");
 
     private ResultModel() {}
 

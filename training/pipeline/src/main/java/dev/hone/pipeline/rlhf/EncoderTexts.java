@@ -37,7 +37,9 @@ final class EncoderTexts {
         if (!Stream.concat(questions.stream(), answers.stream()).allMatch(EncoderTexts::isText)) {
             return Optional.of("the rows have pictures, tools or reasoning");
         }
-        if (usualLength(questions) + usualLength(answers) > MOST_CHARACTERS) { return Optional.of("the texts are long"); }
+        if (usualLength(questions) + usualLength(answers) > MOST_CHARACTERS) {
+            return Optional.of("the texts are long");
+        }
         if (share(answers, answer -> CODE.test(answer.text())) > MOST_CODE) {
             return Optional.of("the answers have code or formulas");
         }
@@ -51,7 +53,8 @@ final class EncoderTexts {
 
     private static boolean isText(Passage passage) {
         return !(passage instanceof Passage.Dialogue dialogue) || dialogue.tools().isEmpty() && dialogue.messages()
-                .stream().allMatch(turn -> turn.images().isEmpty() && !turn.hasToolCalls() && turn.reasoning().isEmpty());
+                .stream()
+                .allMatch(turn -> turn.images().isEmpty() && !turn.hasToolCalls() && turn.reasoning().isEmpty());
     }
 
     private static int usualLength(List<Passage> texts) {

@@ -53,7 +53,8 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
     /** @return whether the stage's chosen settings also hold for the new values */
     private boolean update(Stage kind, Map<String, Object> section, Function<Overrides, Section> routing) {
         Section given = routing.apply(overrides);
-        Section marked = routing.apply(overrides.with(flags.stream().collect(Collectors.toMap(flag -> flag, _ -> MARK))));
+        Section marked = routing
+                .apply(overrides.with(flags.stream().collect(Collectors.toMap(flag -> flag, _ -> MARK))));
         Set<String> keys = new TreeSet<>(marked.keys());
         keys.removeIf(key -> !marked.texts(key).contains(MARK));
         for (String key : StageRanks.KEYS) {

@@ -39,7 +39,9 @@ public final class NextRound {
     }
 
     private static Path next(Path out) {
-        Path named = out.normalize().toString().matches("[./\\\\]*") ? out.toAbsolutePath().normalize() : out.normalize();
+        Path named = out.normalize().toString().matches("[./\\\\]*")
+                ? out.toAbsolutePath().normalize()
+                : out.normalize();
         Matcher name = NUMBERED.matcher(String.valueOf(named.getFileName()));
         return named.resolveSibling(name.matches()
                 ? name.group(1) + "-round-" + (Integer.parseInt(name.group(2)) + 1)

@@ -110,7 +110,9 @@ record RatedRun(Path out) {
         Stream.of(data(StageRows.EARLIER), data(StageRows.heldOut(StageRows.EARLIER)))
                 .forEach(file -> read(file, row -> rows.add(row)));
         Stream.of(Stage.ROWS, RatingStage.HELD_OUT).flatMap(this::roundFiles).forEach(file -> read(file,
-                row -> { if (!row.path("labelled_by").asString("").equals(Rater.PEOPLE)) { rows.add(row); } }));
+                row -> {
+                    if (!row.path("labelled_by").asString("").equals(Rater.PEOPLE)) { rows.add(row); }
+                }));
         Set<List<JsonNode>> seen = new HashSet<>();
         return rows.stream().filter(row -> seen.add(Stream.of("prompt", "chosen", "rejected").map(row::path).toList()))
                 .toList();

@@ -54,8 +54,10 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
                     .sendTo(notes);
             return Optional.of(folder);
         } catch (HubException missing) {
-            Notice.warning("model", "the reward model starts from the language model, which usually gains less, because "
-                    + NAME + " cannot be fetched. Give a copy as --reward_base. The cause: " + missing.getMessage())
+            Notice.warning("model",
+                    "the reward model starts from the language model, which usually gains less, because "
+                            + NAME + " cannot be fetched. Give a copy as --reward_base. The cause: "
+                            + missing.getMessage())
                     .sendTo(notes);
             return Optional.empty();
         }
@@ -67,7 +69,9 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             return Optional.of("an encoder suits only policies of 50 to 900 M parameters");
         }
         if (data.method().limitsCosts()) { return Optional.of("an encoder was not measured on safety labels"); }
-        if (local.maxCompletionLength().orElse(0) > MOST_ANSWER_TOKENS) { return Optional.of("the answers may be long"); }
+        if (local.maxCompletionLength().orElse(0) > MOST_ANSWER_TOKENS) {
+            return Optional.of("the answers may be long");
+        }
         Stage reward = Objects.requireNonNull(RlhfStages.kinds(local, data.method()).get(RlhfStages.REWARD));
         return overrides.unread().values(RlhfStages.REWARD, reward.reader(), List.of()).keys().stream()
                 .filter(OF_LANGUAGE_MODEL).findFirst().map(key -> "you have set " + key).or(data::encoderObjection);

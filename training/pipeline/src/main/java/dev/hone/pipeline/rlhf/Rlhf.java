@@ -290,7 +290,8 @@ public final class Rlhf {
                 HubFolder.remove(newRows());
             }
         }
-        PipelineEstimate.summary("plan: the new stage " + stage.name() + " learns the written and the preferred answers")
+        PipelineEstimate
+                .summary("plan: the new stage " + stage.name() + " learns the written and the preferred answers")
                 .sendTo(notes);
     }
 

@@ -62,7 +62,8 @@ public record RlhfSettings(
         @Setting(doc = "Stages to leave out. With sft, the later stages start from your model.")
         List<String> skip,
         @Setting(names = Setting.Names.MODEL, doc = "Model that the reward model starts from, such as a small encoder."
-                + " Default: " + RewardEncoder.NAME + " for a small model and short English pairs, otherwise the SFT model.")
+                + " Default: " + RewardEncoder.NAME
+                + " for a small model and short English pairs, otherwise the SFT model.")
         Optional<Path> rewardBase,
         @Setting(value = "false", doc = "Start the reward model from the SFT model, even if an encoder suits the task.")
         boolean rewardFromSft,

@@ -165,9 +165,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         int preferred = data.rows().count(StageRows.PREFERRED);
         RlhfStage role = new RlhfStage.Sft(demonstrations + preferred);
         if (demonstrations == 0) { return List.of(stage(SFT).model(base).data(StageRows.PREFERRED).choose(role)); }
-        if (preferred == 0) {
-            return List.of(stage(SFT).model(base).data(StageRows.DEMONSTRATIONS).choose(role));
-        }
+        if (preferred == 0) { return List.of(stage(SFT).model(base).data(StageRows.DEMONSTRATIONS).choose(role)); }
         return List.of(stage(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role),
                 stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED).choose(role));
     }
@@ -296,7 +294,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         // An encoder reads plain texts, and the gate uses the template that the reward model has saved.
         boolean ownTemplate = kind instanceof Gate || kind.makes() == Stage.Makes.REWARD_MODEL && hasEncoder();
         Predicate<String> exists = other -> other.equals(GATE) ? hasGate() : data.rows().count(StageRows.PREFERRED) > 0;
-        StageDraft stage = new StageDraft(name, kind, common, flags(common.overrides(), name, kind, exists, ownTemplate));
+        StageDraft stage = new StageDraft(name, kind, common,
+                flags(common.overrides(), name, kind, exists, ownTemplate));
         if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
         if (name.matches(UNCHECKED)) { return stage.set("verdict", false); }
         return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set("verdict_deferred", true) : stage;

@@ -119,7 +119,8 @@ class ContestTest {
 
         assertThat(result.choice().winner()).isZero();
         assertThat(result.verdict().verdict()).isEqualTo(Outcome.UNCHECKED);
-        assertThat(result.verdict().headline()).startsWith("Undecided: no clear difference yet, because a decision needs 6");
+        assertThat(result.verdict().headline())
+                .startsWith("Undecided: no clear difference yet, because a decision needs 6");
     }
 
     /** SFT misses all six refusals. The policy gives them, but spoils three quarters of all answers. */
@@ -138,7 +139,7 @@ class ContestTest {
 
         assertThat(result.choice().page(result.verdict()).html())
                 .containsSubsequence("<h1>The new answers are preferred",
-                prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model");
+                        prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model");
     }
 
     @ParameterizedTest

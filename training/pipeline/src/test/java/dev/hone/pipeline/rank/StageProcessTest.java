@@ -26,7 +26,8 @@ class StageProcessTest {
 
     public record Probe() implements Stage {
         @SettingGroup("Probe")
-        record Settings(@Setting(value = "false", doc = "Whether the stage fails.") boolean fails) {}
+        record Settings(@Setting(value = "false", doc = "Whether the stage fails.")
+        boolean fails) {}
 
         @Override public String name() { return "probe"; }
 

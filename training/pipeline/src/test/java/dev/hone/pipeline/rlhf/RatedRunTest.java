@@ -39,7 +39,8 @@ class RatedRunTest {
     private boolean start(Map<String, Object> flags) throws IOException {
         RlhfSettings settings = ConfigReader.record(RlhfSettings.class, Map.of("model", MODEL, "out", out, "rater",
                 "people", "chat_template", "none", "prompts", List.of(Files.write(out.resolve("given.txt"), prompts))));
-        StageRows rows = RlhfData.write(settings, List.of(RlhfSettings.Method.GRPO), out.resolve("new"), _ -> {}).rows();
+        StageRows rows = RlhfData.write(settings, List.of(RlhfSettings.Method.GRPO), out.resolve("new"), _ -> {})
+                .rows();
         unused = new RatedRun(out).unusedRatings(settings, rows, () -> false);
         HubFolder.remove(out.resolve("data"));
         Path data = Files.move(rows.folder(), out.resolve("data"));

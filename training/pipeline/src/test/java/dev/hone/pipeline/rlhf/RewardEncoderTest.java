@@ -40,7 +40,8 @@ class RewardEncoderTest {
                         .without(List.of("layer_types", "head_dim")));
         Path pairs = model.resolve("given.jsonl");
         Results.replaceRows(pairs, IntStream.range(0, 60)
-                .mapToObj(i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", answer + " " + i)));
+                .mapToObj(
+                        i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", answer + " " + i)));
         settings.putAll(Map.of("model", model, "preferences", List.of(pairs), "out", folder, "chat_template", "none"));
         RlhfSettings task = ConfigReader.record(RlhfSettings.class, settings);
         RlhfData data = RlhfData.write(task, List.of(RlhfSettings.Method.GRPO), model, _ -> {});

@@ -19,7 +19,8 @@ public record OwnPrompt(int answers, double share) {
     /** @param rows held-out rows whose first answer is the best one */
     public static OwnPrompt of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, Deadline deadline) {
         List<Sample> drawn = SpoiledWins.drawn(rows).stream().map(encoder::scored).toList();
-        return of(drawn.stream().map(Answer::of).toList(), deadline, SpoiledWins.scorer(scorer, encoder, drawn, () -> {}));
+        return of(drawn.stream().map(Answer::of).toList(), deadline,
+                SpoiledWins.scorer(scorer, encoder, drawn, () -> {}));
     }
 
     /** Each prompt counts once. */

@@ -271,7 +271,8 @@ public final class RunCheck {
                 return false;
             }
         };
-        CollapseMonitor monitor = new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
+        CollapseMonitor monitor = new CollapseMonitor(
+                Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
                 steps, restores, tolerant, (step, sign) -> {
                     known.add(CheckResult.doubtful(CheckName.COLLAPSE,
                             "during training, the policy collapsed after step " + step + ": " + sign));

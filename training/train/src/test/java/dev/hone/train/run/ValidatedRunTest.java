@@ -43,7 +43,9 @@ class ValidatedRunTest {
         return rollouts(out).stream().map(row -> row.get("prompt").asString()).collect(Collectors.toSet());
     }
 
-    private double firstValidation(String out) { return RecipeRuns.in(folder).history(out).curve("eval_reward").ys()[0]; }
+    private double firstValidation(String out) {
+        return RecipeRuns.in(folder).history(out).curve("eval_reward").ys()[0];
+    }
 
     @Test
     void aGreedyModelIsValidatedGreedilyAndFewPromptsAreAllTrained() throws IOException {
@@ -59,7 +61,9 @@ class ValidatedRunTest {
         Set<String> trained = trainedPrompts("exact");
         assertThat(trained).hasSize(6);
         AtomicInteger validated = new AtomicInteger();
-        RewardFunction falling = input -> trained.contains(input.prompt()) ? HIGH_IDS.score(input) : Score.of(validated.decrementAndGet());
+        RewardFunction falling = input -> trained.contains(input.prompt())
+                ? HIGH_IDS.score(input)
+                : Score.of(validated.decrementAndGet());
         String flags = "--validation_prompts 2 --max_steps 30 --eval_steps 3 --early_stopping_patience 2";
         assertThat(run("whole", falling, flags).steps()).isEqualTo(9);
         run("broken", falling, flags + " --stop_at 7");

@@ -156,7 +156,9 @@ public record RatingFolder(Path path) {
     }
 
     /** Takes {@link #finish} back. */
-    public void reopen() { AtomicFiles.writing(finishFile(), () -> { Files.deleteIfExists(finishFile()); }); }
+    public void reopen() {
+        AtomicFiles.writing(finishFile(), () -> { Files.deleteIfExists(finishFile()); });
+    }
 
     public boolean isFinished() {
         return Files.exists(finishFile())

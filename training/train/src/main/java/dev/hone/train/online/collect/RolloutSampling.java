@@ -43,7 +43,9 @@ public record RolloutSampling(RolloutSettings settings, StoppingCriteria stop, l
     }
 
     /** With another temperature and other filters than the training. */
-    public RolloutSampling with(Sampling other) { return new RolloutSampling(settings, stop, seed, support, other); }
+    public RolloutSampling with(Sampling other) {
+        return new RolloutSampling(settings, stop, seed, support, other);
+    }
 
     /** Each generation and each attempt has separate random draws. */
     GenerationConfig config(int samples, long generation, int attempt) {

@@ -11,8 +11,8 @@ import dev.hone.train.online.collect.RolloutGroup;
  *
  * @param count the completions that a group keeps; an odd number has one more of the best
  */
-public record ExtremeCompletions(ExperienceMaker maker, int count, MissingEosPenalty penalty)
-        implements ExperienceMaker {
+public record ExtremeCompletions(ExperienceMaker maker, int count,
+        MissingEosPenalty penalty) implements ExperienceMaker {
     @Override public Result make(List<RolloutGroup> groups, Turn turn) {
         Result made = maker.make(groups.stream().map(group -> group.only(kept(group))).toList(), turn);
         List<List<Map<String, Double>>> log = new ArrayList<>();
