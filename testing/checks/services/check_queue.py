@@ -36,8 +36,9 @@ def check(work: pathlib.Path, port: int, log: pathlib.Path) -> None:
     assert "the concurrency is now" in output, "no request has waited too long"
     requests = re.search(r"tokens in (\d+) requests", output)
     assert requests and int(requests[1]) >= 2 * PAIRS, "replies are missing"
-    assert "did not answer" not in output, "verdicts are missing"
-    print(json.dumps({"seconds_per_reply": reply, "abandoned": log.read_text().count("cancel task")}))
+    left_out = re.findall(r"left out: (.*)", output)
+    assert set(left_out) <= {"the judge found a tie"}, "verdicts are missing"
+    print(json.dumps({"seconds_per_reply": reply, "replies": log.read_text().count("total time")}))
 
 
 def main() -> None:

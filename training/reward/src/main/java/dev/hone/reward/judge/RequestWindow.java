@@ -5,6 +5,8 @@ import module java.base;
 /**
  * Limits the open requests to a number that the service answers in time. A service with few slots queues the others,
  * and their timeout includes that wait. There is no limit until a request times out.
+ *
+ * <p>A service may still compute the requests that have timed out. So only one request is open until it replies again.
  */
 final class RequestWindow {
     /** The window grows if a reply would still need less than this share of the timeout. */
@@ -21,6 +23,9 @@ final class RequestWindow {
     /** Counts timeouts. Those of requests that were open together count once. */
     private long round;
     private long lastReplyRound;
+    private boolean hasReplied;
+    /** Requests that may still be in the service's queue. Each excuses one round without a reply. */
+    private int abandoned;
 
     /** @param crowd the open requests at its start, with this one */
     record Ticket(long number, long round, int crowd) {}
@@ -41,8 +46,8 @@ final class RequestWindow {
         Object turn = new Object();
         waiting.add(turn);
         try {
-            while (round - Math.max(since, lastReplyRound) < mostSilences) {
-                if (open < size && turn.equals(waiting.peek())) {
+            while (round - Math.max(since, lastReplyRound) < mostSilences + abandoned) {
+                if (open < (round == lastReplyRound ? size : 1) && turn.equals(waiting.peek())) {
                     return Optional.of(new Ticket(++entered, round, ++open));
                 }
                 wait();
@@ -57,6 +62,8 @@ final class RequestWindow {
     /** @param share the reply's time, divided by the timeout */
     synchronized void replied(Ticket ticket, double share) {
         lastReplyRound = round;
+        hasReplied = true;
+        abandoned = 0;
         if (ticket.round() != round || ticket.crowd() < size) { return; }
         if (++replies == TRIAL_AFTER || share * (size + 1) / size < SAFE_SHARE) {
             size++;
@@ -67,6 +74,7 @@ final class RequestWindow {
     /** @return whether the request has shared the service with others, so that it may have waited in a queue */
     synchronized boolean timedOut(Ticket ticket) {
         boolean shared = ticket.crowd() > 1 || entered > ticket.number();
+        if (shared && hasReplied) { abandoned++; }
         if (ticket.round() == round) {
             round++;
             replies = 0;

@@ -21,6 +21,7 @@ class RequestWindowTest {
         for (int open : new int[]{8, 4, 2}) {
             together(open, ticket -> assertThat(window.timedOut(ticket)).isTrue());
             assertThat(window.size()).isEqualTo(open / 2);
+            together(1, ticket -> window.replied(ticket, 0.9));
         }
         together(1, ticket -> assertThat(window.timedOut(ticket)).isFalse());
         assertThat(window.size()).isOne();
@@ -36,6 +37,21 @@ class RequestWindowTest {
         assertThat(window.size()).isEqualTo(2);
         together(2, ticket -> window.replied(ticket, 0.1));
         assertThat(window.size()).isEqualTo(3);
+    }
+
+    @Test
+    void oneRequestWaitsForAServiceThatStillComputesAbandonedOnes() throws Exception {
+        together(1, ticket -> window.replied(ticket, 0.4));
+        together(8, window::timedOut);
+        for (int round = 0; round < 8; round++) { together(1, window::timedOut); }
+        Ticket only = window.enter(0).orElseThrow();
+        FutureTask<Optional<Ticket>> second = new FutureTask<>(() -> window.enter(0));
+        Thread thread = Thread.ofPlatform().start(second);
+        while (thread.isAlive() && thread.getState() != Thread.State.WAITING) { Thread.sleep(1); }
+        assertThat(second).isNotDone();
+        window.replied(only, 0.9);
+        window.leave();
+        assertThat(second.get()).isPresent();
     }
 
     @Test
