@@ -45,7 +45,7 @@ final class RatingPage implements AutoCloseable {
         if (terminal.interactive()) { open(); }
         PipelineRun run = pipeline.get();
         while (run.waiting().isPresent() && collect(stop)) { run = pipeline.get(); }
-        ending = run.stopped().isPresent() ? RunPage.STORED : run.verdict().lines().getFirst();
+        ending = run.stopped().isPresent() ? RunPage.STORED : run.verdict().headline();
         return run;
     }
 

@@ -14,6 +14,7 @@ import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.pages.TestBrowser;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -139,7 +140,7 @@ class RatingRoundsPageTest {
             leaver.close();
             finishAlone(writer, out);
             rlhf.ended();
-            assertThat(writer.locator("#between")).containsText("judged by people");
+            assertThat(writer.locator("#between")).containsText(Verdict.read(out).orElseThrow().headline());
             browser.requireFaultless(writer);
             assertThat(out.resolve("rate/rows.jsonl")).content().contains(MARKUP);
             assertThat(out.resolve("rate/preferred.jsonl")).content().contains(MARKUP);
