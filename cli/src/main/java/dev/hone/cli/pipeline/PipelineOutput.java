@@ -164,7 +164,7 @@ public final class PipelineOutput implements Pipeline.Listener {
 
     private void print(String label, Object value) { view.result("%-13s%s".formatted(label + ":", value)); }
 
-    /** Prints the user's command with further flags, and without those that were meant for one start. */
+    /** Prints the user's command with further flags, and without the flags that apply to one start. */
     private void advise(String label, Optional<PipelineStage> stage, Map<String, Object> flags) {
         Map<String, Object> added = new TreeMap<>(flags);
         List<String> command = new ArrayList<>();

@@ -34,7 +34,7 @@ final class Round {
     /** A rater changes a rating. */
     synchronized void touch() { active = clock.instant(); }
 
-    /** A rater looks at earlier ratings. */
+    /** A rater reads earlier ratings. */
     synchronized void revise() {
         touch();
         if (annotations.isSettled()) { patience = REVISION; }

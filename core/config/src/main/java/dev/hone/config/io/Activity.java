@@ -32,7 +32,7 @@ public final class Activity {
         }
     }
 
-    /** Calls a function on this thread at the start of each phase. Unlike a look at {@link #text}, it misses none. */
+    /** Calls a function on this thread at the start of each phase. Polling {@link #text} can miss a short phase. */
     public static void observe(Consumer<String> observer) { OWN.get().observer = observer; }
 
     /** @param unit in the plural, such as "answers" */

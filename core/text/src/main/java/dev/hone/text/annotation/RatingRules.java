@@ -8,7 +8,7 @@ import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The settings that a folder of ratings stores. The rounds of a run share those of their parent {@code ratings}.
+ * The settings that a folder of ratings stores. The rounds of a run share the settings of their parent {@code ratings}.
  *
  * @param guidelines the text; empty if there are none
  */

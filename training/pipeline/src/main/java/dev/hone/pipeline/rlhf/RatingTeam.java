@@ -37,7 +37,7 @@ public record RatingTeam(RlhfSettings settings) {
         return values;
     }
 
-    /** The stored settings of the page's server, with those of this call. */
+    /** The stored settings of the page's server, changed by the flags of this call. */
     public Map<String, Object> address() {
         Map<String, Object> values = address(source());
         values.putAll(given(ADDRESS));

@@ -13,7 +13,7 @@ import dev.hone.train.verdict.Measurement.Reply;
  * A fault in a model's answers, compared with an earlier model. The verdict of a run and the comparison of a pipeline
  * both use these definitions.
  *
- * @param share of the answers with the fault, among those that can have it
+ * @param share of the answers with the fault, among the answers that can have it
  * @param weight the share of all prompts that it newly affects; 0 unless the rise is large and significant
  */
 public record Damage(CheckResult check, double share, double weight) {

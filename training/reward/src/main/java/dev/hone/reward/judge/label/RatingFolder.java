@@ -171,7 +171,7 @@ public record RatingFolder(Path path) {
                 .map(AnswerSet::of).toList()).stream().anyMatch(each -> !each.written().isEmpty());
     }
 
-    /** Why the ratings so far cannot give a result; empty if they can, or if nothing is left to rate. */
+    /** Why the ratings so far cannot give a result; empty if they can, or if all answers are rated. */
     public Optional<String> tooFew() {
         if (open() == 0) { return Optional.empty(); }
         List<Ranking> rankings = rankings();
