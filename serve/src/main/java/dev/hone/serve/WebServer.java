@@ -240,7 +240,9 @@ public final class WebServer implements AutoCloseable {
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         }
+        boolean interrupted = Thread.interrupted(); // stop() would clear the flag
         server.stop(0);
         threads.shutdownNow();
+        if (interrupted) { Thread.currentThread().interrupt(); }
     }
 }
