@@ -1,4 +1,5 @@
 import module java.base;
+import dev.hone.Hone;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
@@ -30,10 +31,9 @@ import dev.hone.train.optim.Optimizer;
 
 /**
  * RLHF with group-relative policy optimisation (arXiv 2402.03300), written out: sampling, reward model, advantage, loss
- * and update. It has the losses of hone grpo. Run RewardModel.java first; docs/java.md says how.
+ * and update. A toy model learns friendly replies, with the losses of hone grpo. docs/java.md says how to run it.
  *
- * <p>Leaves out: batches of a larger data set, a schedule of the learning rate, checkpoints, and the checks against a
- * policy that exploits the reward model.
+ * <p>Leaves out: batches, a schedule of the learning rate, checkpoints, and the checks against an exploited reward.
  */
 public final class GrpoLoop {
     private static final int GROUP = 8; // completions for each prompt
@@ -41,17 +41,18 @@ public final class GrpoLoop {
     private static final int ITERATIONS = 2; // updates with the same completions
     private static final double CLIP = 0.2;
     private static final double BETA = 0.05; // weight of the KL penalty
-    private static final double LEARNING_RATE = 3e-3;
 
     private GrpoLoop() {}
 
     public static void main() {
-        train(Path.of("testkit/src/main/resources/golden/runs/init"), Path.of("runs/reward/model"),
-                List.of("What is the capital of France?", "What is the capital of Italy?"), 20);
+        String toy = "cli/src/main/resources/dev/hone/cli/quickstart/base";
+        Path rewardModel = Hone.reward(toy).data(Path.of("examples/friendly-pairs.jsonl")).epochs(10)
+                .learningRate(1e-3).out(Path.of("runs/friendly")).overwrite(true).run().model();
+        train(Path.of(toy), rewardModel, List.of("Sort 3 1 2", "What is the largest of 5 3 1?"), 20, 1e-4);
     }
 
     /** Returns the loss of each update. */
-    static List<Double> train(Path model, Path rewardModel, List<String> questions, int rounds) {
+    static List<Double> train(Path model, Path rewardModel, List<String> questions, int rounds, double rate) {
         ModelText text = ModelText.open(model, "chatml");
         List<Passage.Dialogue> dialogues = questions.stream()
                 .map(question -> new Passage.Dialogue(List.of(Message.user(question)))).toList();
@@ -82,10 +83,11 @@ public final class GrpoLoop {
                     Tensor old = logProbs(Tape.inference(), policy, rows);
                     Tensor initial = logProbs(Tape.inference(), reference, rows);
                     for (int i = 0; i < ITERATIONS; i++) {
-                        losses.add(update(policy, optimizer, rows, now -> loss(now, old, initial, advantages)));
+                        losses.add(update(policy, optimizer, rate, rows, now -> loss(now, old, initial, advantages)));
                     }
                 }
-                System.out.printf("round %d: reward %.3f%n", round + 1, Arrays.stream(rewards).average().orElse(0));
+                double mean = Arrays.stream(rewards).average().orElse(0);
+                System.out.printf("reward %.3f for replies such as: %s%n", mean, inputs.getFirst().answer());
             }
         }
         return losses;
@@ -95,8 +97,7 @@ public final class GrpoLoop {
     private static Tensor advantages(List<Rollout> rollouts, double[] rewards) {
         FloatBuffer all = FloatBuffer.allocate(rollouts.stream().mapToInt(each -> each.completionIds().length).sum());
         for (int i = 0; i < rewards.length; i++) {
-            int first = i - i % GROUP;
-            double[] group = Arrays.copyOfRange(rewards, first, first + GROUP);
+            double[] group = Arrays.copyOfRange(rewards, i / GROUP * GROUP, (i / GROUP + 1) * GROUP);
             double mean = Arrays.stream(group).sum() / GROUP;
             double variance = Arrays.stream(group).map(reward -> Math.pow(reward - mean, 2)).sum() / (GROUP - 1);
             double advantage = (rewards[i] - mean) / (Math.sqrt(variance) + 1e-4);
@@ -115,7 +116,8 @@ public final class GrpoLoop {
     }
 
     /** Takes one step of the optimizer, and returns the loss before it. */
-    private static double update(Decoder policy, Optimizer optimizer, TokenBatch rows, UnaryOperator<Tensor> lossOf) {
+    private static double update(Decoder policy, Optimizer optimizer, double rate, TokenBatch rows,
+            UnaryOperator<Tensor> lossOf) {
         Tape tape = Tape.training(RandomKey.of(1));
         Tensor logProbs = logProbs(tape, policy, rows);
         Tensor leaf = logProbs.leaf();
@@ -123,7 +125,7 @@ public final class GrpoLoop {
         loss.backward(); // from the loss to the log-probs
         tape.addGradient(logProbs, leaf.grad());
         tape.run(); // from the log-probs to the weights
-        optimizer.step(LEARNING_RATE, GradientClip.factor(GradientClip.norm(policy.parameters()), 1));
+        optimizer.step(rate, GradientClip.factor(GradientClip.norm(policy.parameters()), 1));
         policy.parameters().forEach(Parameter::clearGradient);
         return loss.item();
     }

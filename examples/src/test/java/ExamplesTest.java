@@ -41,7 +41,7 @@ class ExamplesTest {
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void run() throws Exception {
-        for (String name : List.of("examples", "testkit")) {
+        for (String name : List.of("examples", "testkit", "cli")) {
             Files.createSymbolicLink(folder.resolve(name), Clone.path(name).toAbsolutePath());
         }
         Path log = folder.resolve("log");

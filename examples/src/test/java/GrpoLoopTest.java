@@ -33,8 +33,8 @@ class GrpoLoopTest {
                 .mapToDouble(match -> Double.parseDouble(match.group(1))).toArray();
 
         assertThat(expected[1]).isLessThan(-0.01);
-        assertThat(GrpoLoop.train(MODEL, reward, questions, 3).stream().mapToDouble(loss -> loss).toArray()).hasSize(6)
-                .containsExactly(expected, within(1e-5));
+        assertThat(GrpoLoop.train(MODEL, reward, questions, 3, 3e-3).stream().mapToDouble(loss -> loss).toArray())
+                .hasSize(6).containsExactly(expected, within(1e-5));
     }
 
     @Test
