@@ -24,7 +24,7 @@ class JdkDownloadTest {
     private static final boolean WINDOWS = LauncherTest.SHELL.endsWith("pwsh");
     private static final List<String> TOOLS = List.of("sed", "head", "readlink", "dirname", "basename", "cat", "find",
             "grep", "mkdir", "mktemp", "rm", "awk", "mv", "wc", "df", "tr", "tar", "gzip", "sha256sum", "shasum",
-            "curl", "wget");
+            "curl", "wget", "sleep");
 
     @TempDir
     Path folder;

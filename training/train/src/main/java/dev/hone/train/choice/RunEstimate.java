@@ -137,7 +137,8 @@ public final class RunEstimate {
                 ? Inference.scoring(job.model(), 2 * lengths.heldOut(), step.length())
                 : Inference.generating(job.model(), lengths.heldOut(), Math.max(1, step.length() - step.completion()),
                         step.completion());
-        return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> job.run().hasVerdict()), answers,
+        boolean measures = job.run().hasVerdict() && job.verdictMeasuresTask();
+        return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> measures), answers,
                 job.adapter().mergeAdapter() ? mergingBytes() : 0);
     }
 

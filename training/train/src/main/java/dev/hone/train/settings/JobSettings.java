@@ -143,4 +143,12 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     public long totalSteps(long stepsPerEpoch) {
         return headFit() == ScoreSettings.HeadFit.ONLY ? 0 : training.totalSteps(stepsPerEpoch);
     }
+
+    /** Whether the verdict needs the model's answers to the task. A deferred one needs them only for a few checks. */
+    @Internal
+    public boolean verdictMeasuresTask() {
+        return !run.defersVerdict() || run.verdictBaseline().isPresent() || !run.verdictJudge().isEmpty()
+                || run.updateShare().equals("auto")
+                || find(CostSettings.class).filter(costs -> !costs.chosen().isEmpty()).isPresent();
+    }
 }

@@ -32,7 +32,6 @@ import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
-import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -150,13 +149,7 @@ public final class RunCheck {
                 alternatives(probe, policy, measured));
     }
 
-    /** A deferred verdict needs the task's answers only for these checks. */
-    private boolean measuresTask() {
-        RunSettings run = settings.run();
-        return !run.defersVerdict() || replaced.isPresent() || !run.verdictJudge().isEmpty()
-                || run.updateShare().equals("auto")
-                || settings.find(CostSettings.class).filter(costs -> !costs.chosen().isEmpty()).isPresent();
-    }
+    private boolean measuresTask() { return replaced.isPresent() || settings.verdictMeasuresTask(); }
 
     private boolean hasNamedQuestions() { return !settings.run().verdictQuestions().isEmpty(); }
 
