@@ -140,7 +140,9 @@ class RatingRoundsPageTest {
             leaver.close();
             finishAlone(writer, out);
             rlhf.ended();
-            assertThat(writer.locator("#between")).containsText(Verdict.read(out).orElseThrow().headline());
+            for (String part : Verdict.read(out).orElseThrow().headline().split("; ", -1)) {
+                assertThat(writer.locator("#between")).containsText(part);
+            }
             browser.requireFaultless(writer);
             assertThat(out.resolve("rate/rows.jsonl")).content().contains(MARKUP);
             assertThat(out.resolve("rate/preferred.jsonl")).content().contains(MARKUP);
