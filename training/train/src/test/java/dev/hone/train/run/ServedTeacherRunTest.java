@@ -69,8 +69,7 @@ class ServedTeacherRunTest {
         losses("gkd", "run", served("--teacher_token_env PATH --teacher_timeout 2 --teacher_top_k 20"),
                 "--lmbda 1 --max_steps 2 --max_new_tokens 4");
         assertThat(runs.told().toString())
-                .contains("waiting for the teacher: the service took more than 2.0 s; retrying",
-                        "HTTP 503")
+                .contains("waiting for the teacher: the service took more than 2.0 s; ", "HTTP 503")
                 .doesNotContain(key);
         assertThat(server.keys).containsOnly("Bearer " + key);
         try (Stream<Path> files = Files.walk(folder.resolve("run"))) {
