@@ -8,15 +8,15 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.ParallelFor;
 
 /**
- * Proposes the next tokens of a row without a draft model: from its own tokens, from earlier answers, and from what its
+ * Proposes the next tokens of each row without a draft model: from its own tokens, from earlier answers, and from what its
  * constraint forces. It counts how often each kind of guess was right, also for guesses that no pass has checked. It
  * proposes only the tokens that are likely to save time.
  *
  * <p>Only the thread that drives the engine uses it, except for {@link #accepted}.
  */
 final class Drafter {
-    /** With the row's last token, a pass has at most as many rows as the quick threads of the kernels take. */
-    private static final int MOST_PROPOSALS = ParallelFor.FEW_ROWS - 1;
+    /** The most tokens of a pass: as many as the quick threads of the kernels take. */
+    static final int MOST_ROWS = ParallelFor.FEW_ROWS;
     /** No guess follows one whose chance, with those before it, is below this. */
     private static final double LEAST_CHANCE = 0.05;
     /** Longer matches within a row count as equally reliable. */
@@ -29,7 +29,7 @@ final class Drafter {
 
     private final EarlierAnswers<CacheKey> answers = new EarlierAnswers<>();
     private final Map<Kind, Hits> hits = new HashMap<>();
-    private final PassCosts costs = new PassCosts(MOST_PROPOSALS);
+    private final PassCosts costs = new PassCosts(MOST_ROWS);
     private final LongSupplier clock;
     private final LongAdder accepted = new LongAdder();
 
@@ -56,42 +56,65 @@ final class Drafter {
     /** @param prior the chance as long as nothing is known about the kind */
     private record Guess(int token, Kind kind, double prior) {}
 
-    /** The guesses for the next positions of a row, of which a pass checks the first ones. */
-    final class Proposal {
-        private final ActiveRow row;
-        private final int[] tokens;
-        private final List<List<Guess>> guesses;
-        private final int written;
+    /**
+     * The guesses for the next positions of a row.
+     *
+     * @param written the number of its new tokens before the pass
+     * @param tokens its last token, then the likeliest guess for each position
+     * @param chances for each of these guesses, the probability that it and all before it are right
+     */
+    private record Proposal(ActiveRow row, int written, int[] tokens, double[] chances, List<List<Guess>> guesses) {}
+
+    /** A forward pass that checks the likeliest guesses of all its rows. */
+    final class Pass {
+        private final List<Proposal> proposals;
+        private final int[] taken;
         private final long begun = clock.getAsLong();
         private long nanos;
 
-        private Proposal(ActiveRow row, int[] tokens, List<List<Guess>> guesses) {
-            this.row = row;
-            this.tokens = tokens;
-            this.guesses = guesses;
-            this.written = row.count();
+        private Pass(List<Proposal> proposals) {
+            this.proposals = proposals;
+            this.taken = new int[proposals.size()];
+            List<Map.Entry<Integer, Double>> likeliest = IntStream.range(0, taken.length).boxed()
+                    .flatMap(row -> DoubleStream.of(proposals.get(row).chances).mapToObj(one -> Map.entry(row, one)))
+                    .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).limit(MOST_ROWS - taken.length)
+                    .toList();
+            int worthwhile = costs.best(taken.length, likeliest.stream().mapToDouble(Map.Entry::getValue).toArray());
+            likeliest.subList(0, worthwhile).forEach(guess -> taken[guess.getKey()]++);
         }
 
-        /** The tokens to check; none if that would not pay. */
-        int[] tokens() { return tokens; }
+        /** For each row, its last token and then the guesses that are worth checking. */
+        List<int[]> tokens() {
+            return IntStream.range(0, taken.length)
+                    .mapToObj(row -> Arrays.copyOf(proposals.get(row).tokens, 1 + taken[row])).toList();
+        }
 
         /** Called when the pass has given its scores. */
         void computed() { nanos = clock.getAsLong() - begun; }
 
-        /** Compares the guesses with the tokens that the row has gained. */
+        /** Compares the guesses with the tokens that the rows have gained. */
         void checked() {
-            int added = row.count() - written;
-            accepted.add(Math.max(0, added - 1));
-            costs.add(tokens.length, nanos, added);
-            for (int i = 0; i < Math.min(added, guesses.size()); i++) {
-                for (Guess guess : guesses.get(i)) { count(guess, guess.token == row.token(written + i)); }
+            int tokens = 0;
+            for (Proposal proposal : proposals) {
+                int added = proposal.row.count() - proposal.written;
+                accepted.add(Math.max(0, added - 1));
+                tokens += added;
+                for (int i = 0; i < Math.min(added, proposal.guesses.size()); i++) {
+                    int right = proposal.row.token(proposal.written + i);
+                    proposal.guesses.get(i).forEach(guess -> count(guess, guess.token == right));
+                }
             }
+            costs.add(taken.length, IntStream.of(taken).sum(), nanos, tokens);
         }
     }
 
-    /** @param room the most tokens that fit into the row and its slot */
-    Proposal propose(ActiveRow row, int room) {
-        int most = Math.min(room, MOST_PROPOSALS);
+    /** @param rooms for each row, the most tokens that fit into it and its slot */
+    Pass propose(List<ActiveRow> rows, int[] rooms) {
+        return new Pass(IntStream.range(0, rooms.length)
+                .mapToObj(row -> propose(rows.get(row), Math.min(rooms[row], MOST_ROWS - rooms.length))).toList());
+    }
+
+    private Proposal propose(ActiveRow row, int most) {
         int first = row.length();
         int[] sequence = Arrays.copyOf(row.sequence(), first + most);
         List<List<Guess>> guesses = new ArrayList<>();
@@ -105,8 +128,8 @@ final class Drafter {
             chances[count] = chance;
             sequence[first + count] = best.token;
         }
-        int worthwhile = costs.best(Arrays.copyOf(chances, count));
-        return new Proposal(row, Arrays.copyOfRange(sequence, first, first + worthwhile), guesses);
+        return new Proposal(row, row.count(), Arrays.copyOfRange(sequence, first - 1, first + count),
+                Arrays.copyOf(chances, count), guesses);
     }
 
     private List<Guess> guesses(ActiveRow row, int[] sequence, int end) {

@@ -91,7 +91,7 @@ final class RunningBatch implements AutoCloseable {
     private int decode() {
         try {
             lengthen();
-            OptionalInt speculated = Speculation.step(rows, models, chooser, drafter);
+            OptionalInt speculated = new Speculation(rows, models, chooser).step(drafter);
             if (speculated.isPresent()) { return speculated.getAsInt(); }
             chooser.choose(rows, models.decode(rows.stream().mapToInt(ActiveRow::lastToken).toArray()),
                     models.choosers());

@@ -8,6 +8,7 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
 import dev.hone.text.image.Prompt;
@@ -195,6 +196,18 @@ final class SlotModels implements AutoCloseable {
     Tensor extendPolicy(int[] tokens) {
         Part policy = parts.getFirst();
         return policy.model.extendLogits(0, Prompt.of(tokens, List.of()), policy.cache);
+    }
+
+    /** Whether {@link #extendPolicy(List, int[])} can read more than one slot. */
+    boolean extendsTogether() { return parts.getFirst().model.extendsTogether(parts.getFirst().cache); }
+
+    /** As {@link #extendPolicy(int[])}, for extensions that cover all slots. The tokens are those of each in turn. */
+    Tensor extendPolicy(List<Extension> extensions, int[] tokens) {
+        Part policy = parts.getFirst();
+        if (tokens.length == policy.cache.live() && extensions.size() == tokens.length) { return decode(tokens).policy; }
+        return policy.cache.live() == 1
+                ? extendPolicy(tokens)
+                : policy.model.extendLogits(extensions, tokens, policy.cache);
     }
 
     /** Keeps only the first tokens of a slot. */

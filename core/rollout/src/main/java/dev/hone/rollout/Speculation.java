@@ -4,33 +4,41 @@ import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.rollout.sampling.DecodingStrategy.Draft;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * A step of the only running row, in which the policy checks several proposed tokens in one pass. They come from a
- * {@link Draft} model or from a {@link Drafter}. Each token is chosen as without proposals. The step ends at the first
- * token that differs from its proposal, because the later scores belong to another text.
+ * A step in which the policy checks several proposed tokens of a row in one pass. They come from a {@link Draft} model,
+ * for a single row, or from a {@link Drafter}, for a few rows. Each token is chosen as without proposals. A row's step
+ * ends at the first token that differs from its proposal, because the later scores belong to another text.
  *
- * @param room the most proposals that fit into the row and its slot
+ * @param rows in the order of their slots
  */
-record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int room) {
-    /** Adds tokens to the only row, and returns their number. Empty if the step must add one token to every row. */
-    static OptionalInt step(List<ActiveRow> rows, SlotModels models, TokenChooser chooser, Optional<Drafter> drafter) {
-        if (rows.size() != 1 || !models.extendsSequences()) { return OptionalInt.empty(); }
-        ActiveRow row = rows.getFirst();
-        int room = Math.min(row.longest() - 1, models.capacity()) - row.length();
-        if (room < 1) { return OptionalInt.empty(); }
-        Speculation speculation = new Speculation(row, models, chooser, room);
-        Optional<Draft> draft = row.rules().decoding().draft();
-        if (draft.isPresent()) { return OptionalInt.of(speculation.withModel(draft.get())); }
-        return drafter.isPresent() && models.checksProposals() && !models.needsFixedPasses(row)
-                ? OptionalInt.of(speculation.withGuesses(drafter.get()))
-                : OptionalInt.empty();
+record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser) {
+    /** Adds tokens to the rows, and returns their number. Empty if the step must add one token to every row. */
+    OptionalInt step(Optional<Drafter> drafter) {
+        if (rows.isEmpty() || rows.size() > Drafter.MOST_ROWS || !models.extendsSequences()) {
+            return OptionalInt.empty();
+        }
+        Optional<Draft> draft = rows.getFirst().rules().decoding().draft();
+        if (draft.isPresent()) {
+            return rows.size() == 1 && room(0) > 0 ? OptionalInt.of(withModel(draft.get())) : OptionalInt.empty();
+        }
+        boolean guesses = drafter.isPresent() && models.checksProposals()
+                && (rows.size() == 1 || models.extendsTogether()) && rows.stream().noneMatch(models::needsFixedPasses);
+        return guesses ? OptionalInt.of(withGuesses(drafter.get())) : OptionalInt.empty();
+    }
+
+    /** The most proposals that fit into a row and its slot. */
+    private int room(int slot) {
+        ActiveRow row = rows.get(slot);
+        return Math.max(0, Math.min(row.longest() - 1, models.capacity()) - row.length());
     }
 
     private int withModel(Draft draft) {
-        int proposals = Math.min(draft.tokens(), room);
+        ActiveRow row = rows.getFirst();
+        int proposals = Math.min(draft.tokens(), room(0));
         int[] tokens = new int[proposals + 1];
         tokens[0] = row.lastToken();
         List<Tensor> drafted = new ArrayList<>();
@@ -39,17 +47,30 @@ record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int r
             tokens[i + 1] = draft.propose(row.rules().sampler(), LogitRows.of(drafted.get(i)).row(0),
                     models.vocabulary(), row.question(TokenSet.ALL, Arrays.copyOfRange(tokens, 1, i + 1)));
         }
-        return check(tokens, models.extendPolicy(tokens),
+        return check(0, tokens, models.extendPolicy(tokens),
                 i -> Optional.of(i < proposals ? drafted.get(i) : models.decodeGuide(tokens[proposals])));
     }
 
+    /** Rows with equal tokens, such as samples that have not yet differed, share their proposals and their scores. */
     private int withGuesses(Drafter drafter) {
-        Drafter.Proposal proposal = drafter.propose(row, room);
-        int[] tokens = IntStream.concat(IntStream.of(row.lastToken()), IntStream.of(proposal.tokens())).toArray();
-        Tensor scores = tokens.length == 1 ? models.decode(tokens).policy() : models.extendPolicy(tokens);
-        proposal.computed();
-        int chosen = check(tokens, scores, _ -> Optional.empty());
-        proposal.checked();
+        List<List<Integer>> groups = List.copyOf(IntStream.range(0, rows.size()).boxed()
+                .collect(Collectors.groupingBy(
+                        slot -> List.of(rows.get(slot).cacheKey(), IntBuffer.wrap(rows.get(slot).sequence())),
+                        LinkedHashMap::new, Collectors.toList()))
+                .values());
+        Drafter.Pass pass = drafter.propose(groups.stream().map(slots -> rows.get(slots.getFirst())).toList(),
+                groups.stream().mapToInt(slots -> slots.stream().mapToInt(this::room).min().orElseThrow()).toArray());
+        List<int[]> tokens = pass.tokens();
+        Tensor scores = models.extendPolicy(IntStream.range(0, groups.size())
+                .mapToObj(group -> new Extension(groups.get(group), tokens.get(group).length)).toList(),
+                tokens.stream().flatMapToInt(Arrays::stream).toArray());
+        pass.computed();
+        int chosen = 0;
+        for (int group = 0, first = 0; group < groups.size(); first += tokens.get(group++).length) {
+            Tensor own = scores.narrow(0, first, tokens.get(group).length);
+            for (int slot : groups.get(group)) { chosen += check(slot, tokens.get(group), own, _ -> Optional.empty()); }
+        }
+        pass.checked();
         return chosen;
     }
 
@@ -58,7 +79,8 @@ record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int r
      * @param scores of the policy after each of these tokens
      * @param guide the scores of the draft model after one of them
      */
-    private int check(int[] tokens, Tensor scores, IntFunction<Optional<Tensor>> guide) {
+    private int check(int slot, int[] tokens, Tensor scores, IntFunction<Optional<Tensor>> guide) {
+        ActiveRow row = rows.get(slot);
         int cached = row.length() - 1;
         int chosen = 0;
         do {
@@ -66,7 +88,7 @@ record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int r
                     models.choosers());
             chosen++;
         } while (chosen < tokens.length && !row.isOver() && row.lastToken() == tokens[chosen]);
-        models.shorten(0, cached + chosen);
+        models.shorten(slot, cached + chosen);
         return chosen;
     }
 }

@@ -227,16 +227,16 @@ class DrafterTest {
 
     /** The share of passes with proposals, on a machine with these costs. Its speed changes by a factor of four. */
     private static double draftingShare(double fixed, double perRow, double chance) {
-        PassCosts costs = new PassCosts(15);
+        PassCosts costs = new PassCosts(16);
         Random random = new Random(2);
         double[] chances = DoubleStream.iterate(chance, each -> each * chance).limit(15).toArray();
         int drafting = 0;
         for (int pass = 0; pass < 3000; pass++) {
-            int proposals = pass % 8 == 0 ? 0 : costs.best(chances);
+            int proposals = pass % 8 == 0 ? 0 : costs.best(1, chances);
             double cost = proposals == 0 ? 1 : 1 + fixed + perRow * proposals;
             int tokens = 1;
             while (tokens <= proposals && random.nextDouble() < chance) { tokens++; }
-            costs.add(proposals, Math.round(1e7 * cost * (pass < 50 ? 4 : 1) * (1 + 0.2 * random.nextDouble())),
+            costs.add(1, proposals, Math.round(1e7 * cost * (pass < 50 ? 4 : 1) * (1 + 0.2 * random.nextDouble())),
                     tokens);
             drafting += pass >= 1000 && proposals > 0 ? 1 : 0;
         }

@@ -12,7 +12,7 @@ import dev.hone.tensor.threads.SharedLoop;
  */
 public final class ParallelFor {
     /** The most rows of a decoder's {@link #briefPass}. */
-    public static final int FEW_ROWS = 16;
+    public static final int FEW_ROWS = 32;
     private static final ScopedValue<Boolean> BRIEF_PASS = ScopedValue.newInstance();
     private static final LoopPool POOL = pool();
 

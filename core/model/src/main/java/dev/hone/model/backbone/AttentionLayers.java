@@ -12,6 +12,7 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.AttentionShape;
 import dev.hone.tensor.kernel.DecodeAttention;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KeysValues;
 import dev.hone.tensor.kernel.KvCache;
@@ -57,15 +58,19 @@ final class AttentionLayers implements AutoCloseable {
 
     /** Attention of more tokens of one sequence. Many tokens read the cached keys and values like a learned prefix. */
     Attending extend(TokenBatch rows, KvCache cache, int slot, int past) {
-        if (rows.images().ahead().length == 0) {
-            IntFunction<Optional<DecodeAttention>> steps = ropes.byLayer(ropes.angles(table -> table.of(rows)),
-                    turn -> Kernels.of(device).extensionAttention(cache, slot, rows.tokens(), turn));
-            if (steps.apply(0).isPresent()) {
-                return (tape, qkv, layer) -> steps.apply(layer).orElseThrow().attend(qkv, layer);
-            }
-        }
-        return Attending.of(attention(shape, rows, past, 0, Optional.of(new Attention.Slots(cache, slot, 1))),
-                Optional.of(new Cached(cache, slot, past)), true);
+        Optional<Attending> steps = rows.images().ahead().length > 0
+                ? Optional.empty()
+                : steps(cache, List.of(new Extension(List.of(slot), rows.tokens())), table -> table.of(rows));
+        return steps.orElseGet(() -> Attending.of(
+                attention(shape, rows, past, 0, Optional.of(new Attention.Slots(cache, slot, 1))),
+                Optional.of(new Cached(cache, slot, past)), true));
+    }
+
+    /** As {@link Kernels#extensionAttention}. */
+    Optional<Attending> steps(KvCache cache, List<Extension> extensions, Function<RopeTable, Rotation> angles) {
+        IntFunction<Optional<DecodeAttention>> steps = ropes.byLayer(ropes.angles(angles),
+                turn -> Kernels.of(device).extensionAttention(cache, extensions, turn));
+        return steps.apply(0).map(_ -> (tape, qkv, layer) -> steps.apply(layer).orElseThrow().attend(qkv, layer));
     }
 
     /** A prefix, which counts the layers of the whole model. */

@@ -14,6 +14,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KvCache;
@@ -171,6 +172,40 @@ record CacheReader(Decoder model) {
         });
     }
 
+    /** Whether one pass can extend several slots. */
+    boolean extendsTogether(DecodeCache cache) {
+        return cache.separate() && model.layerStack() instanceof DecoderStack layers && layers.cachesBranches();
+    }
+
+    /**
+     * Reads a few more tokens into several live slots.
+     *
+     * @param tokens those of each extension in turn
+     * @return the scores after each token, [tokens, V]
+     */
+    Tensor extend(List<Extension> extensions, int[] tokens, DecodeCache cache) {
+        requireKnown(tokens);
+        requireSame(cache);
+        int[] positions = new int[tokens.length];
+        int[] rotary = new int[tokens.length];
+        int row = 0;
+        for (Extension extension : extensions) {
+            int first = extension.slots().getFirst();
+            for (int token = 0; token < extension.tokens(); token++, row++) {
+                positions[row] = cache.batchLength(first) + token;
+                rotary[row] = positions[row] + cache.shift(first);
+            }
+            extension.slots().forEach(slot -> cache.extend(slot, extension.tokens()));
+        }
+        return pass(tokens.length, cache, () -> {
+            Tensor ids = Tensors.indices(tokens);
+            Tensor newest = Tensors.indices(positions);
+            LayerStack.Pass pass = ((DecoderStack) model.layerStack()).extend(cache, extensions, ids, positions, newest,
+                    Tensors.indices(rotary));
+            return finish(layers(embedded(ids, newest), pass), Output.LOGITS);
+        });
+    }
+
     private Tensor pass(int rows, DecodeCache cache, Supplier<Tensor> pass) {
         return Scope.tidy(() -> rows > 1 && isBrief(rows, cache) ? ParallelFor.briefPass(pass) : pass.get());
     }
@@ -302,6 +337,10 @@ record CacheReader(Decoder model) {
             throw new IllegalArgumentException("decode of " + tokens.length + " tokens: expected one for each of the "
                     + cache.live() + " live slots, and at least one");
         }
+        requireKnown(tokens);
+    }
+
+    private void requireKnown(int[] tokens) {
         IntStream.of(tokens).filter(token -> token < 0 || token >= model.vocabulary()).findFirst().ifPresent(token -> {
             throw new ModelException("token id " + token + ": expected 0 to " + (model.vocabulary() - 1)
                     + ", the model's vocabulary");

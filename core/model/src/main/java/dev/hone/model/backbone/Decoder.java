@@ -442,6 +442,16 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         return new CacheReader(this).extend(slot, tokens, cache, CacheReader.Output.LOGITS);
     }
 
+    /** Whether one pass can read {@linkplain #extendLogits(List, int[], DecodeCache) extensions of several slots}. */
+    @Internal
+    public boolean extendsTogether(DecodeCache cache) { return new CacheReader(this).extendsTogether(cache); }
+
+    /** Reads the tokens of each extension in turn, and returns the scores after each token, [tokens, V]. */
+    @Internal
+    public Tensor extendLogits(List<DecodeCache.Extension> extensions, int[] tokens, DecodeCache cache) {
+        return new CacheReader(this).extend(extensions, tokens, cache);
+    }
+
     /** Reads one more token for every live slot and returns the hidden states, [live, D]. */
     public Tensor decode(int[] tokens, DecodeCache cache) {
         return new CacheReader(this).decode(tokens, cache, CacheReader.Output.HIDDEN);

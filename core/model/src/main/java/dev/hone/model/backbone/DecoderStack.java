@@ -21,6 +21,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.AttentionShape;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.KvCache;
 
@@ -239,6 +240,22 @@ final class DecoderStack implements LayerStack {
                 () -> new History.Extension(slots(cache, slot, 1), rows.tokens(), device),
                 new Rows(rows.ids(), rows.positions(),
                         () -> List.of(new SparseAttention.Span(0, rows.tokens(), past, slot)), Optional.of(cache)));
+    }
+
+    /**
+     * Creates a pass over a few more tokens of several sequences, which the cache already counts. It requires layers that
+     * {@linkplain #cachesBranches cache branches}, and a {@linkplain DecodeCache#separate separate} cache.
+     *
+     * @param positions of the tokens; {@code newest} has them as a tensor
+     * @param rotary as in {@link #step}
+     */
+    Pass extend(DecodeCache cache, List<Extension> extensions, Tensor ids, int[] positions, Tensor newest,
+            Tensor rotary) {
+        return pass(
+                group -> groups.get(group)
+                        .steps(keys(cache, group), extensions, table -> table.newest(positions, rotary)).orElseThrow(),
+                () -> { throw new IllegalStateException("a recurrent state cannot read extensions"); },
+                new Rows(ids, newest, List::of, Optional.of(cache)));
     }
 
     @Override public Step step(DecodeCache cache, Tensor ids, Tensor newest, Tensor rotary) {

@@ -3,7 +3,7 @@ package dev.hone.rollout.draft;
 /**
  * The time of a pass that checks proposals, relative to a pass without them. It is learned while the engine runs.
  *
- * <p>The logarithm of a pass's time is the sum of a level, a term for having proposals, and a term for their number.
+ * <p>The logarithm of a pass's time is the sum of a level, a term for having proposals, and a term for its size.
  * Each measurement corrects the level most, because the compiler, other processes and longer texts change all times.
  */
 public final class PassCosts {
@@ -27,43 +27,45 @@ public final class PassCosts {
     private double recentTokens = 1;
     private double recentCost = 1;
 
-    public PassCosts(int mostProposals) { this.bySize = new double[mostProposals + 1]; }
+    /** @param mostTokens of a pass: the last token of each row, and all proposals */
+    public PassCosts(int mostTokens) { this.bySize = new double[mostTokens]; }
 
-    private double logCost(int proposals) {
-        return proposals == 0 ? 0 : Math.log1p(USUAL_ROW * proposals) + drafting + bySize[proposals];
+    private double logCost(int rows, int proposals) {
+        int further = rows - 1 + proposals;
+        return Math.log1p(USUAL_ROW * further) + (proposals > 0 ? drafting : 0) + bySize[further];
     }
 
-    private double cost(int proposals) { return Math.max(Math.exp(logCost(proposals)), 1 + CHEAPEST_ROW * proposals); }
+    private double cost(int rows, int proposals) {
+        return Math.max(Math.exp(logCost(rows, proposals) - logCost(rows, 0)), 1 + CHEAPEST_ROW * proposals / rows);
+    }
 
-    /** Learns from a pass that has added this number of tokens. */
-    public void add(int proposals, long nanos, int tokens) {
-        double measured = Math.log(Math.max(1, nanos)) - logCost(proposals);
+    /** Learns from a pass that has added this number of tokens to all its rows. */
+    public void add(int rows, int proposals, long nanos, int tokens) {
+        double measured = Math.log(Math.max(1, nanos)) - logCost(rows, proposals);
         if (Double.isNaN(level)) { level = measured; }
         double error = Math.clamp(measured - level, -MOST_ERROR, MOST_ERROR);
         level += LEVEL_STEP * error;
-        if (proposals > 0) {
-            drafting += DRAFTING_STEP * error;
-            bySize[proposals] += SIZE_STEP * error;
-        }
+        if (proposals > 0) { drafting += DRAFTING_STEP * error; }
+        if (rows + proposals > 1) { bySize[rows - 1 + proposals] += SIZE_STEP * error; }
         drafting *= KEPT;
         for (int size = 0; size < bySize.length; size++) { bySize[size] *= KEPT; }
-        recentTokens += RECENT * (tokens - recentTokens);
-        recentCost += RECENT * (cost(proposals) - recentCost);
+        recentTokens += RECENT * ((double) tokens / rows - recentTokens);
+        recentCost += RECENT * (cost(rows, proposals) - recentCost);
     }
 
     /**
      * The number of proposals whose expected tokens are furthest above what their time has recently given.
      *
-     * @param chances for each proposal, the probability that it and all before it are accepted
+     * @param chances for each proposal, the probability that it adds a token; the highest first
      */
-    public int best(double[] chances) {
+    public int best(int rows, double[] chances) {
         double speed = Math.max(1, recentTokens / recentCost);
         int best = 0;
         double bestGain = 0;
         double tokens = 0;
         for (int proposals = 1; proposals <= chances.length; proposals++) {
             tokens += chances[proposals - 1];
-            double gain = tokens - speed * (cost(proposals) - 1);
+            double gain = tokens / rows - speed * (cost(rows, proposals) - 1);
             if (gain > bestGain) {
                 best = proposals;
                 bestGain = gain;

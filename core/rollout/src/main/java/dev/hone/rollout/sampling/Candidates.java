@@ -1,6 +1,8 @@
 package dev.hone.rollout.sampling;
 
 import module java.base;
+import dev.hone.tensor.kernel.LogitRows.Weights;
+import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -30,6 +32,24 @@ final class Candidates {
         this.ids = ids;
         this.probabilities = probabilities;
         this.count = ids.length;
+    }
+
+    /**
+     * The tokens that can be among the k most probable, so that the filters read few; all tokens if k is 0. Each of the k
+     * heaviest blocks has a token with at least the block's mean weight. The limit is half of that, for rounding.
+     */
+    static Candidates forTopK(Weights row, int k) {
+        float[] weights = row.weights();
+        if (k <= 0 || k > row.sums().length) { return new Candidates(weights); }
+        double[] sums = row.sums().clone();
+        Arrays.sort(sums);
+        float least = (float) (sums[sums.length - k] / LogitRows.BLOCK / 2);
+        IntStream.Builder kept = IntStream.builder();
+        for (int id = 0; id < weights.length; id++) { if (weights[id] >= least) { kept.add(id); } }
+        int[] ids = kept.build().toArray();
+        float[] few = new float[ids.length];
+        for (int i = 0; i < ids.length; i++) { few[i] = weights[ids[i]]; }
+        return new Candidates(ids, few);
     }
 
     int count() { return count; }

@@ -133,7 +133,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
             int token = draw(left.weights(), scores.length, left.sums(), question.uniform());
             return new Drawn(token, (float) Math.log(left.weights()[token] / left.total()), TokenSet.ALL);
         }
-        return drawAmong(new Candidates(left.weights()), question);
+        return drawAmong(Candidates.forTopK(left, sampling.topK()), question);
     }
 
     private record Drawn(int token, float logProb, TokenSet support) {}
@@ -160,7 +160,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         if (question.allowed.isAll()) {
             Weights weights = LogitRows.weigh(scores, sampling.temperature());
             requireFinite(weights);
-            return new Candidates(weights.weights());
+            return Candidates.forTopK(weights, sampling.topK());
         }
         // relative to the maximum of the allowed tokens, which can be far below the best score
         int[] ids = question.ids();

@@ -6,6 +6,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.PackedMatrix;
@@ -57,11 +58,13 @@ final class CpuKernels extends ReferenceKernels {
         return EncoderAttention.supports(plan) ? new EncoderAttention(plan) : attention(plan);
     }
 
-    @Override public Optional<DecodeAttention> extensionAttention(KvCache cache, int slot, int tokens,
+    @Override public Optional<DecodeAttention> extensionAttention(KvCache cache, List<Extension> extensions,
             Optional<Rotation> rotation) {
-        if (!cache.separate() || tokens > MOST_EXTENDED) { return Optional.empty(); }
-        StepRows rows = StepRows.last(cache, slot, tokens);
-        return Optional.of((qkv, layer) -> VectorStepAttention.extend(plain(qkv), cache.kept(layer, slot, rows),
+        if (!cache.separate() || extensions.stream().anyMatch(each -> each.tokens() > MOST_EXTENDED)) {
+            return Optional.empty();
+        }
+        StepRows rows = StepRows.of(cache, extensions);
+        return Optional.of((qkv, layer) -> VectorStepAttention.extend(plain(qkv), cache.kept(layer, 0, rows),
                 cache.shape(), rotation, NativeKernels.isLoaded()));
     }
 

@@ -141,6 +141,9 @@ public abstract class DecodeCache implements AutoCloseable {
         }
     }
 
+    /** The next tokens of one or more slots that hold the same sequence. A pass computes these tokens once. */
+    public record Extension(List<Integer> slots, int tokens) {}
+
     /** Adds several tokens to a live sequence. The layers write their state afterwards. */
     public void extend(int slot, int tokens) {
         requireLive(slot);

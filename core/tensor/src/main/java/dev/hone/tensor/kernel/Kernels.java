@@ -135,10 +135,10 @@ public interface Kernels {
     default Attention inferenceAttention(Attention.Plan plan) { return attention(plan); }
 
     /**
-     * Creates the attention of the last tokens of a slot, which the cache already counts. It gives the results of
+     * Creates the attention of the last tokens of some slots, which the cache already counts. It gives the results of
      * decoding them one by one. Empty if {@link #attention} is faster.
      */
-    default Optional<DecodeAttention> extensionAttention(KvCache cache, int slot, int tokens,
+    default Optional<DecodeAttention> extensionAttention(KvCache cache, List<DecodeCache.Extension> extensions,
             Optional<Rotation> rotation) {
         return Optional.empty();
     }

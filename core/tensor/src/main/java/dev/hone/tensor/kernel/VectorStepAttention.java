@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.ParallelFor;
+import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.DecodeCache.Origin;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
@@ -54,7 +55,7 @@ final class VectorStepAttention {
      * @param keys [slots, Hkv, room / TILE, K, TILE]
      * @param values [slots, Hkv, room, K]
      * @param narrow whether both are in bfloat16, otherwise in float32
-     * @param first the slot of the first row
+     * @param first the slot from which the rows count their slots
      * @param window number of tokens that a row attends to, itself included; 0 = all
      */
     record Kept(MemorySegment keys, MemorySegment values, boolean narrow, int room, int first, StepRows rows,
@@ -66,38 +67,50 @@ final class VectorStepAttention {
 
     /**
      * The live rows in a part of a decode step. Samples of one prompt have copies of its keys and values. They all read the
-     * copy of one row, their leader, so the prompt comes from memory once and then from the processor's cache.
+     * copy in one slot, their leader, so the prompt comes from memory once and then from the processor's cache.
      *
      * @param lengths number of tokens in each row, including the new one
-     * @param leaders the leader of each row, which can be the row itself
+     * @param slots the slots that get the new token of each row; the row reads the first of them
+     * @param leaders the leader of each row, which can be its own slot
      * @param shared number of tokens that each row has in common with its leader
      * @param order all rows, those with the same leader next to each other
      */
-    record StepRows(int[] lengths, int[] leaders, int[] shared, int[] order) {
+    record StepRows(int[] lengths, int[][] slots, int[] leaders, int[] shared, int[] order) {
+        /** One row for each slot. */
         static StepRows of(DecodeCache cache, int first, int count) {
-            List<Origin> origins = cache.origins(first, count);
-            Map<Object, Integer> firsts = new HashMap<>();
-            int[] leaders = new int[origins.size()];
-            int[] shared = new int[leaders.length];
-            for (int row = 0; row < leaders.length; row++) {
-                leaders[row] = Objects.requireNonNullElse(firsts.putIfAbsent(origins.get(row).source(), row), row);
-                shared[row] = Math.min(origins.get(row).tokens(), origins.get(leaders[row]).tokens());
+            int[] lengths = cache.lengths(first, count);
+            return of(lengths, IntStream.range(0, lengths.length).mapToObj(row -> new int[]{row}).toArray(int[][]::new),
+                    cache.origins(first, count));
+        }
+
+        /** One row for each token of the extensions, which the cache already counts. */
+        static StepRows of(DecodeCache cache, List<Extension> extensions) {
+            IntStream.Builder lengths = IntStream.builder();
+            List<int[]> slots = new ArrayList<>();
+            for (Extension extension : extensions) {
+                int end = cache.batchLength(extension.slots().getFirst());
+                IntStream.rangeClosed(end - extension.tokens() + 1, end).forEach(lengths);
+                slots.addAll(Collections.nCopies(extension.tokens(),
+                        extension.slots().stream().mapToInt(slot -> slot).toArray()));
             }
-            return new StepRows(cache.lengths(first, count), leaders, shared, IntStream.range(0, leaders.length).boxed()
+            return of(lengths.build().toArray(), slots.toArray(int[][]::new), cache.origins(0, cache.live()));
+        }
+
+        private static StepRows of(int[] lengths, int[][] slots, List<Origin> origins) {
+            Map<Object, Integer> firsts = new HashMap<>();
+            int[] leaders = new int[lengths.length];
+            int[] shared = new int[lengths.length];
+            for (int row = 0; row < lengths.length; row++) {
+                int slot = slots[row][0];
+                leaders[row] = firsts.computeIfAbsent(origins.get(slot).source(), _ -> slot);
+                shared[row] = Math.min(origins.get(slot).tokens(), origins.get(leaders[row]).tokens());
+            }
+            return new StepRows(lengths, slots, leaders, shared, IntStream.range(0, lengths.length).boxed()
                     .sorted(Comparator.comparingInt(row -> leaders[row])).mapToInt(row -> row).toArray());
         }
 
-        /** The last tokens of one slot, each as a row. They have all their tokens in common with the first row's slot. */
-        static StepRows last(DecodeCache cache, int slot, int tokens) {
-            int end = cache.batchLength(slot);
-            int[] shared = new int[tokens];
-            Arrays.fill(shared, Integer.MAX_VALUE);
-            return new StepRows(IntStream.rangeClosed(end - tokens + 1, end).toArray(), new int[tokens], shared,
-                    IntStream.range(0, tokens).toArray());
-        }
-
-        /** The row from which another one reads the tokens before {@code end}. */
-        int holder(int row, int end) { return end <= shared[row] ? leaders[row] : row; }
+        /** The slot from which a row reads the tokens before {@code end}. */
+        int holder(int row, int end) { return end <= shared[row] ? leaders[row] : slots[row][0]; }
     }
 
     /**
@@ -119,7 +132,7 @@ final class VectorStepAttention {
             Group group = attention.new Group();
             for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
                 int row = i < order.length ? order[i] : i;
-                if (attention.read(row, row, in)) {
+                if (attention.read(row, in)) {
                     for (int head = 0; head < shape.keyHeads(); head++) { group.attend(row, head); }
                 }
                 group.tiles.write(row, attention.result);
@@ -128,7 +141,7 @@ final class VectorStepAttention {
         return out;
     }
 
-    /** As {@link #apply}, for rows that follow each other in the first slot. */
+    /** As {@link #apply}, for rows that can follow each other in a slot. */
     static Tensor extend(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
         int count = Math.toIntExact(qkv.size(0));
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), count, (long) shape.heads() * shape.size());
@@ -138,7 +151,7 @@ final class VectorStepAttention {
         int live = 0;
         for (int row = 0; row < count; row++) {
             rows[row] = attentions.get();
-            live += rows[row].read(row, 0, in) ? 1 : 0;
+            live += rows[row].read(row, in) ? 1 : 0;
         }
         int tokens = live;
         ParallelFor.forRows(count, tokens * shape.keyHeads(),
@@ -156,11 +169,11 @@ final class VectorStepAttention {
     }
 
     /**
-     * Rotates the heads of a row, and appends its keys and values to the slot of a row.
+     * Rotates the heads of a row, and appends its keys and values to its slots.
      *
      * @return false for an idle row
      */
-    private boolean read(int row, int holder, Reader in) {
+    private boolean read(int row, Reader in) {
         Arrays.fill(result, 0);
         if (row >= kept.rows().lengths().length) { return false; }
         long start = (long) row * shape.width();
@@ -168,20 +181,22 @@ final class VectorStepAttention {
         VectorHeads.read(in, start, shape.keys(), turned, result.length);
         VectorHeads.read(in, start, shape.values(), values, 0);
         turning.apply(row, turned, turned);
-        for (int head = 0; head < shape.keyHeads(); head++) { append(holder, head, kept.length(row) - 1); }
+        for (int slot : kept.rows().slots()[row]) {
+            for (int head = 0; head < shape.keyHeads(); head++) { append(slot, head, kept.length(row) - 1); }
+        }
         return true;
     }
 
-    private long start(int row, int head) {
-        return ((long) (kept.first() + row) * shape.keyHeads() + head) * shape.size() * room;
+    private long start(int slot, int head) {
+        return ((long) (kept.first() + slot) * shape.keyHeads() + head) * shape.size() * room;
     }
 
-    private void append(int row, int head, int position) {
+    private void append(int slot, int head, int position) {
         int size = shape.size();
-        long tile = start(row, head) + (long) (position / TILE) * size * TILE + position % TILE;
+        long tile = start(slot, head) + (long) (position / TILE) * size * TILE + position % TILE;
         int from = (shape.heads() + head) * size;
         for (int i = 0; i < size; i++) { newKeys.one(tile + (long) i * TILE, turned[from + i]); }
-        newValues.row(start(row, head) + (long) position * size, values, head * size, size);
+        newValues.row(start(slot, head) + (long) position * size, values, head * size, size);
     }
 
     /** Computes the queries of one key head. It has the working memory of one thread. */
