@@ -67,6 +67,8 @@ public final class RewardRun {
         new Checks()
                 .require(labelled.similarPromptPairs() == 0, "similar_prompt_pairs", labelled.similarPromptPairs(),
                         "0, for scoring")
+                .require(labelled.changedPromptPairs() == 0, "changed_prompt_pairs", labelled.changedPromptPairs(),
+                        "0, for scoring")
                 .require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
                         "It adds training rows. hone gate tests a reward model on spoiled answers.")
                 .done();

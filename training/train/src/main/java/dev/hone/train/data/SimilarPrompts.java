@@ -41,14 +41,12 @@ public final class SimilarPrompts {
         read(index / BLOCK * BLOCK);
         int row = index - first;
         Answer own = block.get(row);
-        int[] common = new int[block.size()];
-        words.get(row).forEach(word -> rowsByWord.getOrDefault(word, List.of()).forEach(other -> common[other]++));
-        Set<String> fitting = block.stream().filter(other -> other.prompt().equals(own.prompt()))
-                .map(other -> other.text().strip()).collect(Collectors.toSet());
+        double[] shares = shares(row);
+        Set<String> fitting = fitting(own);
         List<String> best = new ArrayList<>();
         double most = Double.MIN_VALUE;
-        for (int other = 0; other < common.length && !own.text().isBlank(); other++) {
-            double share = common[other] / (double) (words.get(row).size() + words.get(other).size() - common[other]);
+        for (int other = 0; other < shares.length && !own.text().isBlank(); other++) {
+            double share = shares[other];
             String text = share >= most ? block.get(other).text().strip() : "";
             if (text.isEmpty() || fitting.contains(text)) { continue; }
             if (share > most) { best.clear(); }
@@ -58,6 +56,34 @@ public final class SimilarPrompts {
         return best.isEmpty()
                 ? Optional.empty()
                 : Optional.of(own.replaced(best.get(new SplittableRandom(seed + index).nextInt(best.size()))));
+    }
+
+    /** One row for each of the most similar other prompts that have other answers. Ask in the order of the rows. */
+    List<Integer> nearest(int index, int count) {
+        read(index / BLOCK * BLOCK);
+        Answer own = block.get(index - first);
+        double[] shares = shares(index - first);
+        Set<String> fitting = fitting(own);
+        Set<String> seen = new HashSet<>();
+        return IntStream.range(0, shares.length).filter(other -> shares[other] > 0).boxed()
+                .sorted(Comparator.comparingDouble(other -> -shares[other]))
+                .filter(other -> !fitting.contains(block.get(other).text().strip())
+                        && seen.add(block.get(other).prompt()))
+                .limit(count).map(other -> first + other).toList();
+    }
+
+    /** The share of common words with each prompt of the block. */
+    private double[] shares(int row) {
+        double[] common = new double[block.size()];
+        words.get(row).forEach(word -> rowsByWord.getOrDefault(word, List.of()).forEach(other -> common[other]++));
+        Arrays.setAll(common, other -> common[other] / (words.get(row).size() + words.get(other).size() - common[other]));
+        return common;
+    }
+
+    /** All answers to a row's prompt. */
+    private Set<String> fitting(Answer own) {
+        return block.stream().filter(other -> other.prompt().equals(own.prompt())).map(other -> other.text().strip())
+                .collect(Collectors.toSet());
     }
 
     private void read(int from) {

@@ -3,12 +3,15 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.data.SpoiledAnswers.Kind;
 import dev.hone.train.settings.LabelledSettings;
@@ -19,12 +22,15 @@ import dev.hone.train.settings.LabelledSettings;
  * @param rows each added pair follows its source
  * @param counts of the added pairs of each kind
  * @param missing the kinds that were tried and never made
- * @param similar the number of added pairs with the answer to a similar prompt; empty if none were requested
+ * @param similar the number of added pairs of each kind that needs similar prompts; empty if none were requested
  */
-public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing, OptionalInt similar) {
+public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing, Map<String, Integer> similar) {
     /** The field that marks an added pair. */
     private static final String MARK = "hone.spoiled";
     private static final String SIMILAR = "of a similar prompt";
+    private static final String CHANGED = "with a changed prompt";
+    /** The prompts from which a changed prompt can take its detail. */
+    private static final int NEAREST = 8;
     /** The number of answers that are read to decide whether people prefer copies. */
     private static final int SAMPLE = 2000;
     /** Rows that are spoiled in parallel. */
@@ -41,7 +47,8 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     static SpoiledPairs add(Dataset given, DataKind data, LabelledSettings settings, ExampleEncoder encoder) {
         double share = settings.spoiledPairs();
         double similarShare = settings.similarPromptPairs();
-        if (share + similarShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), OptionalInt.empty()); }
+        double changedShare = settings.changedPromptPairs();
+        if (share + similarShare + changedShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), Map.of()); }
         List<Sample> scored = RowList.map(given.samples(), encoder::scored);
         List<SpoiledAnswers.Answer> answers = RowList.map(scored, SpoiledAnswers.Answer::of);
         boolean limited = TokenRules.current().limitsMadeUpPairs();
@@ -49,7 +56,9 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         boolean skipsCopies = limited && Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
         SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed(), general);
         SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed(), general);
-        int similar = 0;
+        Map<String, Integer> similar = new LinkedHashMap<>();
+        if (similarShare > 0) { similar.put(SIMILAR, 0); }
+        if (changedShare > 0) { similar.put(CHANGED, 0); }
         List<Sample> rows = new RowList<>();
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         Set<Kind> missing = EnumSet.noneOf(Kind.class);
@@ -58,8 +67,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
             return new Attempt(kind, spoiler.spoil(i, kind).map(text -> pair(scored.get(i), data, kind.key(), text))
                     .filter(pair -> fits(pair, data, encoder)));
         }).toList();
-        IntPredicate wantsSimilar = i -> turns(i, similarShare).count() > 0;
-        IntPredicate isSource = i -> (turns(i, share).count() > 0 || wantsSimilar.test(i))
+        IntPredicate isSource = i -> (wants(i, share) || wants(i, similarShare) || wants(i, changedShare))
                 && !(skipsCopies && Copying.isCopy(answers.get(i)));
         for (int from = 0; from < given.size(); from += BLOCK) {
             int to = Math.min(given.size(), from + BLOCK);
@@ -74,19 +82,46 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
                         counts.merge(attempt.kind(), 1, Integer::sum);
                     });
                 }
-                if (made.containsKey(i) && wantsSimilar.test(i)) {
-                    Sample source = scored.get(i);
-                    Optional<Sample> pair = prompts.answer(i).map(text -> pair(source, data, SIMILAR, text))
-                            .filter(each -> fits(each, data, encoder));
-                    pair.ifPresent(rows::add);
-                    similar += pair.isPresent() ? 1 : 0;
-                }
+                if (!made.containsKey(i)) { continue; }
+                int row = i;
+                Optional<Sample> changed = wants(i, changedShare) && !general.test(answers.get(i))
+                        ? changed(scored, i, prompts, settings.pairSeed())
+                                .map(other -> pair(scored.get(row), data, CHANGED, other))
+                        : Optional.empty();
+                changed.or(() -> Optional.of(row).filter(_ -> wants(row, similarShare)).flatMap(prompts::answer)
+                        .map(text -> pair(scored.get(row), data, SIMILAR, text)))
+                        .filter(pair -> fits(pair, data, encoder)).ifPresent(pair -> {
+                            rows.add(pair);
+                            similar.merge(changed.isPresent() ? CHANGED : SIMILAR, 1, Integer::sum);
+                        });
             }
         }
         missing.removeAll(counts.keySet());
-        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing,
-                similarShare > 0 ? OptionalInt.of(similar) : OptionalInt.empty());
+        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing, similar);
     }
+
+    /** A row's best answer, with a prompt whose last turn has another detail. */
+    private static Optional<Passage> changed(List<Sample> rows, int row, SimilarPrompts prompts, long seed) {
+        Sample source = rows.get(row);
+        if (!(source.prompt() instanceof Passage.Dialogue prompt) || request(source).isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> others = prompts.nearest(row, NEAREST).stream().map(rows::get).map(SpoiledPairs::request).toList();
+        return ChangedDetail.of(request(source), others, new SplittableRandom(seed + row)).map(text -> {
+            List<Message> turns = new ArrayList<>(prompt.messages());
+            turns.add(new Message(Role.USER, text, turns.removeLast().extras()));
+            return AnswerPrompt.pair(source, source.withPrompt(prompt.with(turns))).answers().getLast();
+        });
+    }
+
+    /** The user's text at the end of a dialogue; empty for other prompts. */
+    private static String request(Sample row) {
+        List<Message> turns = row.prompt().messages();
+        return turns.isEmpty() || turns.getLast().role() != Role.USER
+                || turns.stream().anyMatch(turn -> !turn.images().isEmpty()) ? "" : turns.getLast().content();
+    }
+
+    private static boolean wants(int row, double share) { return turns(row, share).count() > 0; }
 
     /** The numbers of a row's added pairs, counted over all rows. */
     private static LongStream turns(int row, double share) {
@@ -95,9 +130,13 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
 
     /** The spoiled answer replaces the rejected one, so a margin and a gold answer stay. */
     private static Sample pair(Sample source, DataKind data, String kind, String text) {
+        return pair(source, data, kind, SpoiledAnswers.rewritten(source, text));
+    }
+
+    private static Sample pair(Sample source, DataKind data, String kind, Passage rejected) {
         boolean ranked = data == DataKind.RANKED;
         List<Passage> answers = new ArrayList<>(ranked ? source.answers().subList(0, 2) : source.answers());
-        answers.set(1, SpoiledAnswers.rewritten(source, text));
+        answers.set(1, rejected);
         Map<String, String> fields = new HashMap<>(source.fields());
         fields.put(MARK, kind);
         return new Sample(source.prompt(), answers, ranked ? Map.of(Label.PLACE, List.of(0.0, 1.0)) : source.numbers(),
@@ -120,15 +159,19 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     Optional<String> describe() {
         return Optional.of(Stream
                 .concat(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key()),
-                        similar.stream().filter(count -> count > 0).mapToObj(count -> count + " " + SIMILAR))
+                        similar.entrySet().stream().filter(each -> each.getValue() > 0).map(each -> each.getValue() + " " + each.getKey()))
                 .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
     }
 
     List<String> warnings() {
-        return Stream.concat(missing.stream().map(kind -> "spoiled_pairs has skipped the kind " + kind.key()
-                + ": it needs "
-                + kind.needs() + " that fit max_length"), similar.stream().filter(count -> count == 0).mapToObj(
-                        _ -> "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"))
-                .toList();
+        List<String> warnings = new ArrayList<>();
+        missing.forEach(kind -> warnings.add(
+                "spoiled_pairs has skipped the kind " + kind.key() + ": it needs " + kind.needs() + " that fit max_length"));
+        if (!similar.isEmpty() && Collections.max(similar.values()) == 0) {
+            warnings.add(similar.containsKey(SIMILAR)
+                    ? "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"
+                    : "changed_prompt_pairs has added no pair: it needs short prompts that differ only in details");
+        }
+        return warnings;
     }
 }
