@@ -160,11 +160,9 @@ class Task:
         written = {
             pair for row in read_rows(self.bench.data / self.name / name) for pair in word_pairs(row["completion"])
         }
-        prompts = read_rows(self.prompts)
+        asked = [set(word_pairs(row["prompt"])) for row in read_rows(self.prompts)]
         known = [
-            pair in written or pair in word_pairs(prompts[row["row"]]["prompt"])
-            for row in answers
-            for pair in word_pairs(row["completion"])
+            pair in written or pair in asked[row["row"]] for row in answers for pair in word_pairs(row["completion"])
         ]
         return sum(known) / max(1, len(known))
 

@@ -31,10 +31,17 @@ final class Drafter {
     private final Map<Kind, Hits> hits = new HashMap<>();
     private final PassCosts costs = new PassCosts(MOST_ROWS);
     private final LongSupplier clock;
+    private final boolean keepsBits;
     private final LongAdder accepted = new LongAdder();
 
     /** @param clock in nanoseconds */
-    Drafter(LongSupplier clock) { this.clock = clock; }
+    Drafter(LongSupplier clock, boolean keepsBits) {
+        this.clock = clock;
+        this.keepsBits = keepsBits;
+    }
+
+    /** Whether drafts must not change the rounding. The clock chooses them, and a training must be repeatable. */
+    boolean keepsBits() { return keepsBits; }
 
     private enum Source {
         ROW, ANSWERS, CONSTRAINT

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * A model can be used by one thread at a time.
  */
 public final class RolloutEngine {
+    /** In a narrower model, a guess takes about as long as a token. */
+    private static final int LEAST_DRAFTING_WIDTH = 256;
+
     private final Decoder model;
     private final EngineLimits limits;
     private final Optional<TokenText> text;
@@ -62,8 +65,8 @@ public final class RolloutEngine {
         this.int8 = builder.int8 && model.device().isCpu();
         this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
         // On a GPU, a pass with proposals cannot replay a CUDA graph.
-        this.drafter = builder.drafts && model.device().isCpu()
-                ? Optional.of(new Drafter(builder.clock))
+        this.drafter = builder.drafts.orElse(model.width() >= LEAST_DRAFTING_WIDTH) && model.device().isCpu()
+                ? Optional.of(new Drafter(builder.clock, builder.drafts.isEmpty()))
                 : Optional.empty();
     }
 
@@ -79,7 +82,7 @@ public final class RolloutEngine {
         private Optional<RemoteSampler> remote = Optional.empty();
         private DecodingStrategy decoding = DecodingStrategy.STANDARD;
         private LongSupplier clock = System::nanoTime;
-        private boolean drafts;
+        private Optional<Boolean> drafts = Optional.empty();
         private boolean int8;
         private boolean onDevice;
 
@@ -145,13 +148,14 @@ public final class RolloutEngine {
         }
 
         /**
-         * While only one request runs, proposes tokens from its prompt, from earlier answers and from its constraint,
+         * While few requests run, proposes tokens from their prompts, from earlier answers and from constraints,
          * and checks them in one pass. Answers stay the same within rounding. Models with recurrent layers or an
          * encoder, several ranks, and requests with a guide or a draft model get no such proposals. Neither do
-         * requests with a seed in bf16 and fp16, because rounding would change their text. Default: false.
+         * requests with a seed in bf16 and fp16, because rounding would change their text. By default, the engine
+         * proposes tokens only where that changes no bit of any result.
          */
         public Builder drafts(boolean value) {
-            drafts = value;
+            drafts = Optional.of(value);
             return this;
         }
 

@@ -91,7 +91,9 @@ final class RunningBatch implements AutoCloseable {
     private int decode() {
         try {
             lengthen();
-            OptionalInt speculated = new Speculation(rows, models, chooser).step(drafter);
+            // Drafts change when a slot becomes free, and thus which waiting prompts are read together.
+            OptionalInt speculated = new Speculation(rows, models, chooser)
+                    .step(drafter.filter(each -> !each.keepsBits() || pending.isEmpty() && models.extendsExactly()));
             if (speculated.isPresent()) { return speculated.getAsInt(); }
             chooser.choose(rows, models.decode(rows.stream().mapToInt(ActiveRow::lastToken).toArray()),
                     models.choosers());

@@ -201,6 +201,9 @@ final class SlotModels implements AutoCloseable {
     /** Whether {@link #extendPolicy(List, int[])} can read more than one slot. */
     boolean extendsTogether() { return parts.getFirst().model.extendsTogether(parts.getFirst().cache); }
 
+    /** As {@link Decoder#extendsExactly}. */
+    boolean extendsExactly() { return parts.getFirst().model.extendsExactly(parts.getFirst().cache); }
+
     /** As {@link #extendPolicy(int[])}, for extensions that cover all slots. The tokens are those of each in turn. */
     Tensor extendPolicy(List<Extension> extensions, int[] tokens) {
         Part policy = parts.getFirst();

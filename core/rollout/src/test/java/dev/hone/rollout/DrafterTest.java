@@ -2,6 +2,7 @@ package dev.hone.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.model.HubConfig;
@@ -21,6 +22,7 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
@@ -29,12 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Drafts without a draft model change no answer. The clock stands still, so that they always seem to pay. */
 @Tag("slow")
 class DrafterTest {
     private static final int[] PROMPT = {3, 1, 4, 1, 5, 9, 2, 6};
+    private static final String SIZES = "'hidden_size': 64, 'num_hidden_layers': 2, 'num_attention_heads': 4,"
+            + " 'num_key_value_heads': 2, 'intermediate_size': 48, 'max_position_embeddings': 200";
     private static final GenerationConfig GREEDY = new GenerationConfig(90, 1, Sampling.GREEDY, StoppingCriteria.NEVER);
 
     private static RolloutEngine.Builder builder(Decoder model) {
@@ -96,6 +101,50 @@ class DrafterTest {
     void answersAndLogProbsStayTheSame(GenerationConfig config) {
         try (Decoder model = SmallModel.make(3)) {
             assertThat(requireSameAnswers(model, requests(config))).isGreaterThan(0.15);
+        }
+    }
+
+    private static List<Rollout> samples(RolloutEngine engine, int prompts, GenerationConfig config) {
+        return Stream.of(1, 2).flatMap(_ -> engine.generate(SmallModel.prompts(prompts), config).stream()).toList();
+    }
+
+    /** At a low temperature, the samples of a prompt begin alike, and differ later. */
+    @ParameterizedTest
+    @ValueSource(strings = {"'model_type': 'qwen2', " + SIZES, "'model_type': 'mistral', 'sliding_window': 8, " + SIZES,
+            "'model_type': 'qwen3_moe', 'num_experts': 4, 'num_experts_per_tok': 2, 'moe_intermediate_size': 32, " + SIZES,
+            "'model_type': 'gpt2', 'n_embd': 64, 'n_head': 4, 'n_layer': 2, 'n_positions': 200"})
+    void severalRowsKeepTheirAnswers(String keys) {
+        HubConfig sizes = HubConfig.parse(("{'vocab_size': 26, 'initializer_range': 0.3, " + keys + "}").replace('\'', '"'));
+        GenerationConfig config = new GenerationConfig(30, 3, Sampling.of(0.3, 5), new StoppingCriteria(Set.of(), List.of()));
+        try (Decoder model = Decoder.random(sizes, 1, DType.FLOAT32, Device.CPU)) {
+            RolloutEngine engine = RolloutEngine.builder(model).drafts(true).clock(() -> 0).build();
+            assertThat(samples(engine, 2, config)).zipSatisfy(samples(new RolloutEngine(model), 2, config),
+                    (found, expected) -> {
+                        assertThat(found.completionIds()).containsExactly(expected.completionIds());
+                        assertThat(found.logProbs()).containsExactly(expected.logProbs(), within(1e-4f));
+                    });
+            assertThat(engine.draftedTokens()).isPositive();
+        }
+    }
+
+    /** With 6 prompts, requests wait for a slot. On dense weights, libtorch multiplies by an adapter. */
+    @ParameterizedTest
+    @CsvSource({"2, false", "2, true", "6, false"})
+    void theDefaultDraftsChangeNoBit(int prompts, boolean adapted) {
+        assumeTrue(NativeKernels.isLoaded(), "the native kernels are not built");
+        GenerationConfig config = new GenerationConfig(50, 4, Sampling.of(0.4, 5), new StoppingCriteria(Set.of(2), List.of()));
+        EngineLimits limits = new EngineLimits(16, Long.MAX_VALUE, Long.MAX_VALUE);
+        try (Decoder small = SmallModel.make(3);
+                Decoder model = Decoder.random(HubConfig.parse(small.config().json().put("hidden_size", 256)
+                        .put("initializer_range", 0.1).toString()), 1, DType.FLOAT32, Device.CPU);
+                Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4), 1)) {
+            if (adapted) { lora.on(); } else { lora.off(); }
+            RolloutEngine engine = RolloutEngine.builder(model).limits(limits).clock(() -> 0).build();
+            RolloutEngine plain = RolloutEngine.builder(model).limits(limits).drafts(false).build();
+            assertThat(samples(engine, prompts, config)).zipSatisfy(samples(plain, prompts, config),
+                    (found, expected) -> assertThat(found.logProbs()).containsExactly(expected.logProbs()));
+            assertThat(engine.draftedTokens() == 0).isEqualTo(adapted);
+            assertThat(plain.draftedTokens()).isZero();
         }
     }
 

@@ -111,7 +111,7 @@ final class Annotations {
         return items.keySet().stream().allMatch(item -> Ranking.isSettled(of(item), wanted));
     }
 
-    /** Whether an annotator has a record open that still needs an annotator. */
+    /** Whether somebody has opened a record that lacks judgements. */
     synchronized boolean isBeingRated() {
         open.expire(clock.instant());
         return items.keySet().stream().anyMatch(item -> open.isOpen(item) && done(item).size() < wanted);

@@ -18,6 +18,7 @@ import dev.hone.model.layer.TensorParallel;
 import dev.hone.model.layer.WeightOwner;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
@@ -445,6 +446,12 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     /** Whether one pass can read {@linkplain #extendLogits(List, int[], DecodeCache) extensions of several slots}. */
     @Internal
     public boolean extendsTogether(DecodeCache cache) { return new CacheReader(this).extendsTogether(cache); }
+
+    /** Whether a pass over up to {@link ParallelFor#FEW_ROWS} tokens now gives the bits of single steps. */
+    @Internal
+    public boolean extendsExactly(DecodeCache cache) {
+        return extendsTogether(cache) && new CacheReader(this).isBrief(ParallelFor.FEW_ROWS, cache);
+    }
 
     /** Reads the tokens of each extension in turn, and returns the scores after each token, [tokens, V]. */
     @Internal

@@ -3,6 +3,7 @@ package dev.hone.rollout.sampling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.kernel.LogitRows;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,20 @@ class CandidatesTest {
             "0 | 0 1 2 3 4 5", "0.125 | 0 1 2 3 4", "0.126 | 1 2 3", "0.25 | 1 2 3", "0.5 | 1 3", "0.6 | 3", "1 | 3"})
     void minPKeepsWhatIsNotMuchLessProbableThanTheBest(double fraction, String kept) {
         assertThat(kept(TABLE, candidates -> candidates.minP(fraction))).isEqualTo(kept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "5, 0.01", "20, 1", "20, 1000", "21, 0.6", "0, 1"})
+    void topKNeedsOnlyTheLikelyTokens(int k, double temperature) {
+        Random random = new Random(k);
+        float[] scores = new float[5000];
+        for (int id = 0; id < scores.length; id++) { scores[id] = Math.round(3 * random.nextGaussian()); }
+        LogitRows.Weights row = LogitRows.weigh(scores, temperature);
+        Candidates few = Candidates.forTopK(row, k);
+        Candidates all = new Candidates(row.weights());
+        few.topK(k);
+        all.topK(k);
+        assertThat(few.possible().ids()).containsExactly(all.possible().ids());
     }
 
     @Test

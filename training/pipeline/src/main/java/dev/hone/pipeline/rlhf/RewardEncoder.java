@@ -74,6 +74,6 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
         }
         Stage reward = Objects.requireNonNull(RlhfStages.kinds(local, data.method()).get(RlhfStages.REWARD));
         return overrides.unread().values(RlhfStages.REWARD, reward.reader(), List.of()).keys().stream()
-                .filter(OF_LANGUAGE_MODEL).findFirst().map(key -> "you have set " + key).or(data::encoderObjection);
+                .filter(OF_LANGUAGE_MODEL).findFirst().map(key -> "you have set " + key).or(data.encoderObjection());
     }
 }

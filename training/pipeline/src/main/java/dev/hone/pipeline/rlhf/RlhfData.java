@@ -46,7 +46,7 @@ import dev.hone.train.verdict.CheckBudget;
  * @param encoderObjection why the texts do not suit the {@link RewardEncoder}
  */
 record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle,
-        Optional<String> encoderObjection) {
+        Supplier<Optional<String>> encoderObjection) {
     private static final int MEASURED = 1000;
     /** Of fewer prompts, none is held out. */
     private static final int LEAST_PROMPTS = 5;
@@ -124,7 +124,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 .orElse(0);
         return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle,
-                paired.pairs().size() > preferences.pairs().size()
+                () -> paired.pairs().size() > preferences.pairs().size()
                         ? Optional.of("an encoder was not measured on single judgements")
                         : EncoderTexts.objection(preferences.pairs(), prompts.orElse(List.of())));
     }

@@ -40,23 +40,20 @@ public final class CollapseMonitor implements RunListener, Stateful {
     /**
      * @param start completions of the initial model; if there are too few, the first ones of the run are added
      * @param restores whether the run ends with the saved weights after a collapse, so that it always needs some
+     * @param allowsCommonForm leaves a common form of the answers to a later comparison. Raters can want it, such as a
+     *        greeting, and only the comparison knows their preferred answers.
      * @param save saves the current weights, and returns whether it has succeeded
      * @param warn receives the step and the sign of a collapse
      */
-    CollapseMonitor(List<Collapse.Text> start, long total, boolean restores, BooleanSupplier save,
-            BiConsumer<Long, String> warn) {
+    CollapseMonitor(List<Collapse.Text> start, long total, boolean restores, boolean allowsCommonForm,
+            BooleanSupplier save, BiConsumer<Long, String> warn) {
+        if (allowsCommonForm) { watched.remove(Collapse.Sign.UNIFORM); }
         this.restores = restores;
         this.start = start;
         this.total = total;
         this.save = save;
         this.warn = warn;
     }
-
-    /**
-     * Leaves a common form of the answers to a later comparison. Raters can want it, such as a greeting, and only the
-     * comparison knows their preferred answers.
-     */
-    void allowCommonForm() { watched.remove(Collapse.Sign.UNIFORM); }
 
     /** The step has not begun, so the weights in memory have generated these completions. */
     @Override public void answers(long step, List<Map<String, Object>> rows) {

@@ -264,17 +264,15 @@ public final class RunCheck {
                 return false;
             }
         };
-        CollapseMonitor monitor = new CollapseMonitor(
+        return new CollapseMonitor(
                 Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
-                steps, restores, tolerant, (step, sign) -> {
+                steps, restores, settings.run().defersVerdict(), tolerant, (step, sign) -> {
                     known.add(CheckResult.doubtful(CheckName.COLLAPSE,
                             "during training, the policy collapsed after step " + step + ": " + sign));
                     notices.notice(
                             Notice.warning("collapse", "the policy is collapsing after step " + step + ": " + sign
                                     + ". The last healthy weights are in " + healthy()));
                 });
-        if (settings.run().defersVerdict()) { monitor.allowCommonForm(); }
-        return monitor;
     }
 
     private String healthy() {

@@ -11,6 +11,8 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.AnswerPrompt;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.train.data.SpoiledAnswers.Answer;
 import dev.hone.train.data.SpoiledAnswers.Kind;
 import dev.hone.train.loop.RecipeRuns;
@@ -153,6 +155,30 @@ class SpoiledAnswersTest {
                 .allMatch(row -> row.answers().get(1).text().contains("It is")
                         && !row.answers().get(1).equals(row.answers().get(0)));
         assertThat(data.report().render(false)).contains("8 of a similar prompt");
+    }
+
+    @Test
+    void aChangedPromptKeepsTheAnswerAndReplacesThePairOfASimilarPrompt() {
+        Path file = RecipeRuns.in(folder).write("details", IntStream.range(0, 12).mapToObj(
+                i -> "{\"prompt\": \"%s\", \"chosen\": \"It is %d\", \"rejected\": \"no\"}".formatted(
+                        i < 10 ? "Say the number " + i : "Which day of week " + i + " or number?".repeat(9 * (i - 10)), i))
+                .toList());
+        TrainingData data = TrainingData.forScores(DataKind.PREFERENCES, RecipeRuns.POLICY,
+                ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "chat_template", "none")),
+                ConfigReader.record(LabelledSettings.class, Map.of("changed_prompt_pairs", 1, "similar_prompt_pairs", 1)),
+                SampleOrder.Reads.ALL, ScorerInput.PLAIN);
+
+        assertThat(data.report().render(false)).contains("2 of a similar prompt, 10 with a changed prompt");
+        Sample pair = data.trainingSamples().get(1);
+        Sample rejected = AnswerPrompt.rejected(pair).orElseThrow();
+        assertThat(rejected.answers()).containsExactly(pair.answers().getFirst());
+        assertThat(rejected.prompt().text()).matches("Say the number [1-9]");
+    }
+
+    @Test
+    void onlyARewardModelLearnsFromChangedPrompts() {
+        assertThatThrownBy(() -> load(DataKind.PREFERENCES, " It is ", Map.of("changed_prompt_pairs", 1), 128))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("except for a reward model");
     }
 
     private TrainingData load(DataKind kind, String chosen, Map<String, Object> labelled, int maxLength) {

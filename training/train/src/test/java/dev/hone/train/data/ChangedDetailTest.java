@@ -1,0 +1,38 @@
+package dev.hone.train.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import org.junit.jupiter.api.Test;
+
+class ChangedDetailTest {
+    private static Set<String> changed(String prompt, String... similar) {
+        return IntStream.range(0, 200)
+                .mapToObj(seed -> ChangedDetail.of(prompt, List.of(similar), new SplittableRandom(seed)))
+                .flatMap(Optional::stream).collect(Collectors.toSet());
+    }
+
+    @Test
+    void eachResultDiffersInOneDetail() {
+        assertThat(changed("food: Thai; pets: no; area: north\n", "food: Greek; pets: yes; area: north\n"))
+                .containsExactlyInAnyOrder("food: Greek; pets: no; area: north\n", "food: Thai; pets: yes; area: north\n");
+    }
+
+    @Test
+    void aDetailCanBeAddedOrRemovedAtAnyPlace() {
+        assertThat(changed("Name a red fruit", "Name a fruit", "Name a red fruit quickly")).containsExactlyInAnyOrder(
+                "Name a fruit", "Name a red fruit quickly");
+    }
+
+    @Test
+    void aScriptWithoutBlanksHasDetailsToo() {
+        assertThat(changed("请写一句关于猫的话。", "请写一句关于狗的话。")).containsExactly("请写一句关于狗的话。");
+    }
+
+    @Test
+    void unrelatedOrLongPromptsAndOtherSignsGiveNoChange() {
+        assertThat(changed("Why is the sky blue?", "How long do I boil the eggs?", "")).isEmpty();
+        assertThat(changed("Why is the sky blue?", "why is the sky blue!")).isEmpty();
+        assertThat(changed("word ".repeat(300) + "one", "word ".repeat(300) + "two")).isEmpty();
+    }
+}
