@@ -23,11 +23,12 @@ final class PairRules {
         int epochs = run.toSee(run.task.supervision() == Supervision.PAIRS ? 1000 : 2000, 3);
         if (method.kind() == MethodKind.REWARD_MODEL) {
             // A reward model writes no text, so it bears a higher rate. The share is measured in docs/results.md.
-            run.schedule(batch, epochs, 0.5);
+            boolean learnsDetails = run.stage.isPresent() && run.model.encoder();
+            run.schedule(batch, epochs, learnsDetails ? 0.65 : 0.5);
             if (method.type() != CostModel.class) { // made-up answers have no safety labels
                 run.chosen.put("spoiled_pairs", 0.5);
                 // Without these pairs, a policy learns claims that the encoder likes in any answer.
-                if (run.stage.isPresent() && run.model.encoder()) { run.chosen.put("similar_prompt_pairs", 0.5); }
+                if (learnsDetails) { run.chosen.putAll(Map.of("similar_prompt_pairs", 0.5, "changed_prompt_pairs", 1.0)); }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;

@@ -20,6 +20,7 @@ import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.GroupSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.PtxSettings;
@@ -172,8 +173,8 @@ public final class RunEstimate {
 
     private Time time(long steps) {
         Map<String, Double> phases = usual.seconds();
-        double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
-        double learning = phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
+        double generating = phases.getOrDefault("rollout", 0.0) + trainedShare() * phases.getOrDefault("experience", 0.0);
+        double learning = trainedShare() * phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
         double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
         learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))
@@ -191,6 +192,13 @@ public final class RunEstimate {
         double planned = Math.max(run.verdictTime(), share * (training + evaluations));
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
                 START + fileSeconds(longest.base()));
+    }
+
+    /** The share of a group's tokens that remains with {@code trained_generations}. */
+    private double trainedShare() {
+        double completion = answer > 0 ? answer : rollouts().map(RolloutSettings::maxCompletionLength).orElse(1);
+        return (lengths.tokens() + GroupSettings.trained(job, plan.samples()) * completion)
+                / (lengths.tokens() + plan.samples() * completion);
     }
 
     /** The seconds for loading, merging or saving a model. */
