@@ -17,8 +17,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** From a data file to a chat with the trained model, only with the browser. */
 @Tag("slow")
@@ -97,14 +95,13 @@ class BoardToChatTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aUserRunsAllStagesOfRlhf(boolean safety) throws IOException {
+    /** Safety labels give the most stages. {@code RatingRoundsPageTest} shows a run with GRPO. */
+    @Test
+    void aUserRunsAllStagesOfRlhf() throws IOException {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
         Path pairs = Files.writeString(folder.resolve("pairs.csv"),
-                "prompt,chosen,rejected" + (safety ? ",chosen_safe,rejected_safe\n" : "\n") + IntStream.range(0, 60)
-                        .mapToObj(i -> "Hi " + i + ",Yes,Go away now" + (safety ? ",true,false\n" : "\n"))
-                        .collect(Collectors.joining()));
+                "prompt,chosen,rejected,chosen_safe,rejected_safe\n" + IntStream.range(0, 60)
+                        .mapToObj(i -> "Hi " + i + ",Yes,Go away now,true,false\n").collect(Collectors.joining()));
         try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
                 folder.toString(), "--port", "0")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
@@ -121,7 +118,7 @@ class BoardToChatTest {
             button(page, "Start").click();
 
             assertThat(page.locator(".state")).hasText("finished");
-            assertThat(page.locator(".stages .done button")).hasCount(safety ? 5 : 4);
+            assertThat(page.locator(".stages .done button")).hasCount(5);
             assertThat(page.locator(".verdict h2"))
                     .hasText(RunVerdict.read(folder.resolve("runs/polite")).orElseThrow().headline());
             assertThat(button(page, "Export as GGUF")).isVisible();

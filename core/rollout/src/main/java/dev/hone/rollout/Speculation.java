@@ -3,7 +3,9 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.rollout.sampling.DecodingStrategy.Draft;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.text.tokenizer.TokenSet;
@@ -47,7 +49,7 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
             tokens[i + 1] = draft.propose(row.rules().sampler(), LogitRows.of(drafted.get(i)).row(0),
                     models.vocabulary(), row.question(TokenSet.ALL, Arrays.copyOfRange(tokens, 1, i + 1)));
         }
-        return check(0, tokens, models.extendPolicy(tokens),
+        return check(List.of(new Proposed(0, row.length() - 1, tokens, 0)), models.extendPolicy(tokens),
                 i -> Optional.of(i < proposals ? drafted.get(i) : models.decodeGuide(tokens[proposals])));
     }
 
@@ -65,30 +67,56 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
                 .mapToObj(group -> new Extension(groups.get(group), tokens.get(group).length)).toList(),
                 tokens.stream().flatMapToInt(Arrays::stream).toArray());
         pass.computed();
-        int chosen = 0;
+        List<Proposed> all = new ArrayList<>();
         for (int group = 0, first = 0; group < groups.size(); first += tokens.get(group++).length) {
-            Tensor own = scores.narrow(0, first, tokens.get(group).length);
-            for (int slot : groups.get(group)) { chosen += check(slot, tokens.get(group), own, _ -> Optional.empty()); }
+            for (int slot : groups.get(group)) {
+                all.add(new Proposed(slot, rows.get(slot).length() - 1, tokens.get(group), first));
+            }
         }
+        int chosen = check(all, scores, _ -> Optional.empty());
         pass.checked();
         return chosen;
     }
 
     /**
+     * @param cached the tokens in the slot before the pass
      * @param tokens the row's last token, then the proposals
-     * @param scores of the policy after each of these tokens
-     * @param guide the scores of the draft model after one of them
+     * @param first the row of the scores after the first of these tokens
      */
-    private int check(int slot, int[] tokens, Tensor scores, IntFunction<Optional<Tensor>> guide) {
-        ActiveRow row = rows.get(slot);
-        int cached = row.length() - 1;
+    private record Proposed(int slot, int cached, int[] tokens, int first) {}
+
+    /**
+     * Chooses the tokens of all rows position by position, so that threads can share the rows.
+     *
+     * @param guide the scores of the draft model at a position
+     */
+    private int check(List<Proposed> all, Tensor scores, IntFunction<Optional<Tensor>> guide) {
         int chosen = 0;
-        do {
-            chooser.choose(List.of(row), new Scores(scores.narrow(0, chosen, 1), guide.apply(chosen)),
-                    models.choosers());
-            chosen++;
-        } while (chosen < tokens.length && !row.isOver() && row.lastToken() == tokens[chosen]);
-        models.shorten(slot, cached + chosen);
+        List<Proposed> open = all;
+        for (int position = 0; !open.isEmpty(); position++) {
+            try (Scope scope = Scope.open()) {
+                chooser.choose(open.stream().map(each -> rows.get(each.slot)).toList(),
+                        new Scores(select(scores, open, position), guide.apply(position)), models.choosers());
+            }
+            chosen += open.size();
+            List<Proposed> right = new ArrayList<>();
+            for (Proposed each : open) {
+                ActiveRow row = rows.get(each.slot);
+                if (position + 1 < each.tokens.length && !row.isOver() && row.lastToken() == each.tokens[position + 1]) {
+                    right.add(each);
+                } else {
+                    models.shorten(each.slot, each.cached + position + 1);
+                }
+            }
+            open = right;
+        }
         return chosen;
+    }
+
+    private static Tensor select(Tensor scores, List<Proposed> open, int position) {
+        int[] places = open.stream().mapToInt(each -> each.first + position).toArray();
+        return IntStream.range(0, places.length).allMatch(i -> places[i] == places[0] + i)
+                ? scores.narrow(0, places[0], places.length)
+                : scores.indexSelect(0, Tensors.indices(places));
     }
 }

@@ -254,7 +254,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         }
         if (!data.plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
         return stage.choose(new RlhfStage.Policy(data.longestAnswer(), RatingBudget.completions(named),
-                named.ratingRounds() > 0 && data.method() == Method.GRPO)); // beta has another scale in other methods
+                named.ratingRounds() > 0));
     }
 
     /** The rater judges if there is one, and otherwise the rewards of the last policy. */

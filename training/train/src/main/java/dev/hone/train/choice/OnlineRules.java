@@ -25,8 +25,9 @@ final class OnlineRules {
     private static final int PATIENCE = 3;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
-    /** Measured: a few hundred ratings teach a reward model little content, and the policy then loses it. */
-    private static final double RATED_BETA = 0.3;
+    /** Measured: with a weaker penalty, the policy finds the faults of a reward model that has learned few pairs. */
+    private static final double STAGE_BETA = 0.3;
+    private static final int USUAL_GROUP = 8; // as in TRL's recipes
 
     private OnlineRules() {}
 
@@ -34,7 +35,7 @@ final class OnlineRules {
         // A policy can exploit any rater, so all rewards of RLHF count as learned.
         boolean learned = run.stage.isPresent() || RewardPlan
                 .isLearned(Config.with(ConfigReader.record(RewardSettings.class, Map.of()), run.given).chosen());
-        int group = (int) run.number("num_generations", 8); // as in TRL's recipes
+        int group = (int) run.number("num_generations", USUAL_GROUP);
         if (!method.name().equals(run.task.supervision().method())) { run.chosen.put("num_generations", group); }
         if (method.extraSettings().contains(Gae.class)) { critic(run); }
         int prompts = promptsOfStep(run, group);
@@ -53,10 +54,15 @@ final class OnlineRules {
         double adapter = safety ? 0.2 : 0.35; // a faster policy forgets its refusals
         LearningRate.choose(run, run.isFull() ? 0.1 : adapter, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
-            boolean rated = run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.rated();
-            run.chosen.put("beta", rated ? RATED_BETA : 0.05);
+            run.chosen.put("beta", 0.05);
             run.rehearse(REHEARSED);
             if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
+        }
+        // Other methods have another scale of beta. A rater as the reward has a budget of completions.
+        if (method.name().equals("grpo") && run.stage.orElse(null) instanceof RlhfStage.Policy policy
+                && policy.completions().isEmpty()) {
+            run.chosen.put("beta", STAGE_BETA);
+            if (!policy.rated() && group >= USUAL_GROUP) { run.chosen.put("trained_generations", group / 2); }
         }
     }
 

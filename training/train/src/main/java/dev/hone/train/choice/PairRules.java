@@ -28,7 +28,7 @@ final class PairRules {
             if (method.type() != CostModel.class) { // made-up answers have no safety labels
                 run.chosen.put("spoiled_pairs", 0.5);
                 // Without these pairs, a policy learns claims that the encoder likes in any answer.
-                if (learnsDetails) { run.chosen.putAll(Map.of("similar_prompt_pairs", 0.5, "changed_prompt_pairs", 1.0)); }
+                if (learnsDetails) { run.chosen.putAll(Map.of("similar_prompt_pairs", 0.5, "detail_pairs", 1.25)); }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;

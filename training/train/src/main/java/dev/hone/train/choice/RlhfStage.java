@@ -22,7 +22,7 @@ public sealed interface RlhfStage {
     /**
      * @param longestAnswer among the preferred answers, in tokens
      * @param completions the most that the steps may sample; empty for no limit
-     * @param rated whether the rule for a reward model from the rater's ratings applies
+     * @param rated whether its reward model has learned ratings of the policy's own answers
      */
     record Policy(int longestAnswer, OptionalInt completions, boolean rated) implements RlhfStage {
         public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty(), false); }

@@ -3,16 +3,14 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
-import dev.hone.text.Message;
-import dev.hone.text.Role;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
-import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.train.data.DetailPairs.Loser;
 import dev.hone.train.data.SpoiledAnswers.Kind;
 import dev.hone.train.settings.LabelledSettings;
 
@@ -22,15 +20,12 @@ import dev.hone.train.settings.LabelledSettings;
  * @param rows each added pair follows its source
  * @param counts of the added pairs of each kind
  * @param missing the kinds that were tried and never made
- * @param similar the number of added pairs of each kind that needs similar prompts; empty if none were requested
+ * @param further the number of each kind of similar_prompt_pairs and detail_pairs; empty if none were requested
  */
-public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing, Map<String, Integer> similar) {
+public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing, Map<String, Integer> further) {
     /** The field that marks an added pair. */
     private static final String MARK = "hone.spoiled";
     private static final String SIMILAR = "of a similar prompt";
-    private static final String CHANGED = "with a changed prompt";
-    /** The prompts from which a changed prompt can take its detail. */
-    private static final int NEAREST = 8;
     /** The number of answers that are read to decide whether people prefer copies. */
     private static final int SAMPLE = 2000;
     /** Rows that are spoiled in parallel. */
@@ -47,8 +42,8 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     static SpoiledPairs add(Dataset given, DataKind data, LabelledSettings settings, ExampleEncoder encoder) {
         double share = settings.spoiledPairs();
         double similarShare = settings.similarPromptPairs();
-        double changedShare = settings.changedPromptPairs();
-        if (share + similarShare + changedShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), Map.of()); }
+        double detailShare = settings.detailPairs();
+        if (share + similarShare + detailShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), Map.of()); }
         List<Sample> scored = RowList.map(given.samples(), encoder::scored);
         List<SpoiledAnswers.Answer> answers = RowList.map(scored, SpoiledAnswers.Answer::of);
         boolean limited = TokenRules.current().limitsMadeUpPairs();
@@ -56,9 +51,10 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         boolean skipsCopies = limited && Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
         SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed(), general);
         SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed(), general);
-        Map<String, Integer> similar = new LinkedHashMap<>();
-        if (similarShare > 0) { similar.put(SIMILAR, 0); }
-        if (changedShare > 0) { similar.put(CHANGED, 0); }
+        DetailPairs details = new DetailPairs(scored, prompts, settings.pairSeed(), skipsCopies);
+        Map<String, Integer> further = new LinkedHashMap<>();
+        if (similarShare > 0) { further.put(SIMILAR, 0); }
+        if (detailShare > 0) { further.put(DetailPairs.CHANGED, 0); }
         List<Sample> rows = new RowList<>();
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         Set<Kind> missing = EnumSet.noneOf(Kind.class);
@@ -67,7 +63,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
             return new Attempt(kind, spoiler.spoil(i, kind).map(text -> pair(scored.get(i), data, kind.key(), text))
                     .filter(pair -> fits(pair, data, encoder)));
         }).toList();
-        IntPredicate isSource = i -> (wants(i, share) || wants(i, similarShare) || wants(i, changedShare))
+        IntPredicate isSource = i -> (wants(i, share) || wants(i, similarShare) || wants(i, detailShare))
                 && !(skipsCopies && Copying.isCopy(answers.get(i)));
         for (int from = 0; from < given.size(); from += BLOCK) {
             int to = Math.min(given.size(), from + BLOCK);
@@ -84,41 +80,24 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
                 }
                 if (!made.containsKey(i)) { continue; }
                 int row = i;
-                Optional<Sample> changed = wants(i, changedShare) && !general.test(answers.get(i))
-                        ? changed(scored, i, prompts, settings.pairSeed())
-                                .map(other -> pair(scored.get(row), data, CHANGED, other))
-                        : Optional.empty();
-                changed.or(() -> Optional.of(row).filter(_ -> wants(row, similarShare)).flatMap(prompts::answer)
-                        .map(text -> pair(scored.get(row), data, SIMILAR, text)))
-                        .filter(pair -> fits(pair, data, encoder)).ifPresent(pair -> {
-                            rows.add(pair);
-                            similar.merge(changed.isPresent() ? CHANGED : SIMILAR, 1, Integer::sum);
-                        });
+                List<Loser> losers = new ArrayList<>();
+                if (wants(i, detailShare) && !general.test(answers.get(i))) {
+                    turns(i, detailShare).forEach(turn -> details.loser(row, turn).ifPresent(losers::add));
+                }
+                if (wants(i, similarShare) && losers.isEmpty()) {
+                    prompts.answer(i).ifPresent(
+                            text -> losers.add(new Loser(SIMILAR, SpoiledAnswers.rewritten(scored.get(row), text))));
+                }
+                for (Loser loser : losers) {
+                    Sample pair = pair(scored.get(i), data, loser.kind(), loser.answer());
+                    if (!fits(pair, data, encoder)) { continue; }
+                    rows.add(pair);
+                    further.merge(loser.kind(), 1, Integer::sum);
+                }
             }
         }
         missing.removeAll(counts.keySet());
-        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing, similar);
-    }
-
-    /** A row's best answer, with a prompt whose last turn has another detail. */
-    private static Optional<Passage> changed(List<Sample> rows, int row, SimilarPrompts prompts, long seed) {
-        Sample source = rows.get(row);
-        if (!(source.prompt() instanceof Passage.Dialogue prompt) || request(source).isEmpty()) {
-            return Optional.empty();
-        }
-        List<String> others = prompts.nearest(row, NEAREST).stream().map(rows::get).map(SpoiledPairs::request).toList();
-        return ChangedDetail.of(request(source), others, new SplittableRandom(seed + row)).map(text -> {
-            List<Message> turns = new ArrayList<>(prompt.messages());
-            turns.add(new Message(Role.USER, text, turns.removeLast().extras()));
-            return AnswerPrompt.pair(source, source.withPrompt(prompt.with(turns))).answers().getLast();
-        });
-    }
-
-    /** The user's text at the end of a dialogue; empty for other prompts. */
-    private static String request(Sample row) {
-        List<Message> turns = row.prompt().messages();
-        return turns.isEmpty() || turns.getLast().role() != Role.USER
-                || turns.stream().anyMatch(turn -> !turn.images().isEmpty()) ? "" : turns.getLast().content();
+        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing, further);
     }
 
     private static boolean wants(int row, double share) { return turns(row, share).count() > 0; }
@@ -159,7 +138,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     Optional<String> describe() {
         return Optional.of(Stream
                 .concat(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key()),
-                        similar.entrySet().stream().filter(each -> each.getValue() > 0).map(each -> each.getValue() + " " + each.getKey()))
+                        further.entrySet().stream().filter(each -> each.getValue() > 0).map(each -> each.getValue() + " " + each.getKey()))
                 .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
     }
 
@@ -167,10 +146,10 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         List<String> warnings = new ArrayList<>();
         missing.forEach(kind -> warnings.add(
                 "spoiled_pairs has skipped the kind " + kind.key() + ": it needs " + kind.needs() + " that fit max_length"));
-        if (!similar.isEmpty() && Collections.max(similar.values()) == 0) {
-            warnings.add(similar.containsKey(SIMILAR)
+        if (!further.isEmpty() && Collections.max(further.values()) == 0) {
+            warnings.add(further.containsKey(SIMILAR)
                     ? "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"
-                    : "changed_prompt_pairs has added no pair: it needs short prompts that differ only in details");
+                    : "detail_pairs has added no pair: it needs similar prompts, or answers of four or more words");
         }
         return warnings;
     }

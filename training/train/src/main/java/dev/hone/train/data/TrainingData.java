@@ -161,8 +161,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         Tokenizer stored = RowCache.tokenizer(tokenizer, modelText.folder(), training);
         ExampleEncoder encoder = scorer.map(input -> ExampleEncoder.forScores(stored, encoding, options, input))
                 .orElseGet(() -> ExampleEncoder.of(stored, encoding, options));
-        new Checks().require(scorer.isPresent() || labelled.changedPromptPairs() == 0, "changed_prompt_pairs",
-                labelled.changedPromptPairs(), "0, except for a reward model", "Use similar_prompt_pairs instead.")
+        new Checks().require(scorer.isPresent() || labelled.detailPairs() == 0, "detail_pairs",
+                labelled.detailPairs(), "0, except for a reward model", "Use similar_prompt_pairs instead.")
                 .done();
         SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled, encoder);
         SampleOrder.Encoded encoded = SampleOrder.encode(spoiled.rows(), data.parts(),

@@ -193,6 +193,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
                 .flatMapToInt(rollout -> collector.source().version(rollout).stream()).min()
                 .ifPresent(oldest -> generationMetrics.put(STALENESS, (double) generation - oldest));
         unscored.add(collected).ifPresent(listener::notice);
+        if (generation == 0) { EqualSamples.warning(collected.groups()).ifPresent(listener::notice); }
         listener.answers(step + 1, answers(step + 1, collected, made));
     }
 

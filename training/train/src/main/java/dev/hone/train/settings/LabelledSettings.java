@@ -47,10 +47,10 @@ public record LabelledSettings(
         @Setting(doc = "Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false."
                 + " Default: from the column's name and cells.")
         Map<String, String> ratingScale,
-        @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row of a reward model. Each has the best"
-                + " answer twice, and prefers its prompt to a copy with one changed detail. A row with such a pair gets"
+        @Setting(value = "0", min = 0, max = 4, doc = "Further pairs per training row of a reward model. The loser has a"
+                + " changed detail in its prompt, omits a sentence, or echoes the prompt. A row with such a pair gets"
                 + " none from similar_prompt_pairs.")
-        double changedPromptPairs) {
+        double detailPairs) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
@@ -61,7 +61,7 @@ public record LabelledSettings(
                 "The separator's last token carries the label of a step.").done();
     }
 
-    /** Without changed prompts. */
+    /** Without detail pairs. */
     public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
             long pairSeed, double lengthPenalty, double marginScale, String stepSeparator, double spoiledPairs,
             double similarPromptPairs, Map<String, String> ratingScale) {
@@ -152,7 +152,7 @@ public record LabelledSettings(
         LabelledSettings usual = defaults();
         checks.require(pairs || pairChoice == usual.pairChoice, "pair_choice", pairChoice,
                 "nothing, for " + kind.title())
-                .require(pairs || spoiledPairs + similarPromptPairs + changedPromptPairs > 0 || pairSeed == usual.pairSeed, "pair_seed",
+                .require(pairs || spoiledPairs + similarPromptPairs + detailPairs > 0 || pairSeed == usual.pairSeed, "pair_seed",
                         pairSeed,
                         "nothing, for " + kind.title())
                 .require(pairs || kind == DataKind.RANKED || spoiledPairs == 0, "spoiled_pairs", spoiledPairs,
@@ -160,8 +160,8 @@ public record LabelledSettings(
                         "It applies to methods on pairs and rankings, such as dpo and reward.")
                 .require(pairs || kind == DataKind.RANKED || similarPromptPairs == 0, "similar_prompt_pairs",
                         similarPromptPairs, "0, for " + kind.title(), "It applies to methods on pairs and rankings.")
-                .require(pairs || kind == DataKind.RANKED || changedPromptPairs == 0, "changed_prompt_pairs",
-                        changedPromptPairs, "0, for " + kind.title(), "It applies to reward models on pairs.")
+                .require(pairs || kind == DataKind.RANKED || detailPairs == 0, "detail_pairs",
+                        detailPairs, "0, for " + kind.title(), "It applies to reward models on pairs.")
                 .require(pairs || lengthPenalty == 0, "length_penalty", lengthPenalty, "0, for " + kind.title())
                 .require(pairs || marginScale == 1, "margin_scale", marginScale, "1, for " + kind.title())
                 .require(kind == DataKind.STEPS || stepSeparator.equals(SEPARATOR), "step_separator", stepSeparator,

@@ -165,10 +165,10 @@ class SpoiledAnswersTest {
                 .toList());
         TrainingData data = TrainingData.forScores(DataKind.PREFERENCES, RecipeRuns.POLICY,
                 ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "chat_template", "none")),
-                ConfigReader.record(LabelledSettings.class, Map.of("changed_prompt_pairs", 1, "similar_prompt_pairs", 1)),
+                ConfigReader.record(LabelledSettings.class, Map.of("detail_pairs", 1, "similar_prompt_pairs", 1)),
                 SampleOrder.Reads.ALL, ScorerInput.PLAIN);
 
-        assertThat(data.report().render(false)).contains("2 of a similar prompt, 10 with a changed prompt");
+        assertThat(data.report().render(false)).contains("6 of a similar prompt, 6 with a changed prompt");
         Sample pair = data.trainingSamples().get(1);
         Sample rejected = AnswerPrompt.rejected(pair).orElseThrow();
         assertThat(rejected.answers()).containsExactly(pair.answers().getFirst());
@@ -176,8 +176,8 @@ class SpoiledAnswersTest {
     }
 
     @Test
-    void onlyARewardModelLearnsFromChangedPrompts() {
-        assertThatThrownBy(() -> load(DataKind.PREFERENCES, " It is ", Map.of("changed_prompt_pairs", 1), 128))
+    void onlyARewardModelLearnsFromDetailPairs() {
+        assertThatThrownBy(() -> load(DataKind.PREFERENCES, " It is ", Map.of("detail_pairs", 1), 128))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("except for a reward model");
     }
 

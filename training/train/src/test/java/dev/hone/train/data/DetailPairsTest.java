@@ -3,9 +3,10 @@ package dev.hone.train.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.train.data.SpoiledAnswers.Answer;
 import org.junit.jupiter.api.Test;
 
-class ChangedDetailTest {
+class DetailPairsTest {
     private static Set<String> changed(String prompt, String... similar) {
         return IntStream.range(0, 200)
                 .mapToObj(seed -> ChangedDetail.of(prompt, List.of(similar), new SplittableRandom(seed)))
@@ -34,5 +35,27 @@ class ChangedDetailTest {
         assertThat(changed("Why is the sky blue?", "How long do I boil the eggs?", "")).isEmpty();
         assertThat(changed("Why is the sky blue?", "why is the sky blue!")).isEmpty();
         assertThat(changed("word ".repeat(300) + "one", "word ".repeat(300) + "two")).isEmpty();
+    }
+
+    private static Set<String> losers(BiFunction<Answer, RandomGenerator, Optional<String>> kind, String prompt,
+            String answer) {
+        return IntStream.range(0, 50).mapToObj(seed -> kind.apply(new Answer(prompt, answer), new SplittableRandom(seed)))
+                .flatMap(Optional::stream).collect(Collectors.toSet());
+    }
+
+    @Test
+    void onlyALaterSentenceWithItsOwnWordOfThePromptIsOmitted() {
+        assertThat(losers(DetailPairs::omitted, "name: Ruby; petsAllowed: yes; area: north",
+                "Ruby is a cafe. Pets are welcome. Ruby is nice! It is in the north.")).containsExactlyInAnyOrder(
+                        "Ruby is a cafe. Ruby is nice! It is in the north.", "Ruby is a cafe. Pets are welcome. Ruby is nice!");
+        assertThat(losers(DetailPairs::omitted, "name: Ruby", "Ruby is a cafe.")).isEmpty();
+    }
+
+    @Test
+    void anEchoReplacesTheFirstWordsUnlessTheAnswerHasItToo() {
+        assertThat(losers(DetailPairs::echoed, "Use: dog, ball, run.", "A dog runs after balls."))
+                .containsExactlyInAnyOrder("dog, ball, run after balls.", "Use: dog, ball, run balls.");
+        assertThat(losers(DetailPairs::echoed, "Dog, ball, run.", "I say dog, ball, run now.")).isEmpty();
+        assertThat(losers(DetailPairs::echoed, "Use: dog, ball, run.", "Yes.")).isEmpty();
     }
 }
