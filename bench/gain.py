@@ -2,7 +2,7 @@
 """Measures what the stages after SFT gain, as paired differences to SFT's greedy answers.
 
     bench/gain.py DATA WORK --picks --flags "--reward_from_sft true"     # a reward model, by its picks
-    bench/gain.py DATA WORK --flags "--grpo.trained_generations 4"       # a policy
+    bench/gain.py DATA WORK --flags "--grpo.trained_generations 0"       # a policy
     bench/gain.py DATA WORK --split test --seeds 1 2 3                   # the figures for the manual
 
 WORK stores each task's SFT model, its greedy answers and a pool of its samples once. A trial with --picks then trains

@@ -13,7 +13,13 @@ from rlhf import Bench
 
 # By method, the flags of each trial. The first one has all protections.
 TRIALS = {
-    "grpo": [[], flags(similar_prompt_pairs=0), flags(spoiled_pairs=0), flags(outlier_penalty=0)],
+    "grpo": [
+        [],
+        flags(detail_pairs=0),
+        flags(detail_pairs=0, similar_prompt_pairs=0),
+        flags(spoiled_pairs=0),
+        flags(outlier_penalty=0),
+    ],
     "ppo": [[], flags(**{"ppo.center_rewards": False})],
 }
 

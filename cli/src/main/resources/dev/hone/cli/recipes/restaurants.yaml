@@ -1,5 +1,5 @@
 # RLHF on people's ratings: a model learns to describe a restaurant from a list of facts.
-# These are the stages of hone rlhf, with a small encoder as reward_base, and with similar_prompt_pairs.
+# The stages are like those of hone rlhf, with fixed settings and a small encoder as reward_base.
 # hone recipe writes the rows into restaurants-data.
 # Data: Novikova, Dušek and Rieser, arXiv 1706.09254 (CC BY-SA 4.0); Dušek, Novikova and Rieser, arXiv 1901.07931.
 out: runs/restaurants

@@ -62,7 +62,10 @@ final class OnlineRules {
         if (method.name().equals("grpo") && run.stage.orElse(null) instanceof RlhfStage.Policy policy
                 && policy.completions().isEmpty()) {
             run.chosen.put("beta", STAGE_BETA);
-            if (!policy.rated() && group >= USUAL_GROUP) { run.chosen.put("trained_generations", group / 2); }
+            // Measured on a CPU, where the training takes half of a step.
+            if (run.model.gpus() == 0 && !policy.rated() && group >= USUAL_GROUP) {
+                run.chosen.put("trained_generations", group / 2);
+            }
         }
     }
 

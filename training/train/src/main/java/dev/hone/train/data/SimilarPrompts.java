@@ -13,6 +13,8 @@ public final class SimilarPrompts {
     private static final int BLOCK = 4096;
     /** The end of a prompt that is compared. */
     private static final int CHARACTERS = 2000;
+    /** Prompts with a smaller share of common words differ in more than details. */
+    private static final double NEAR = 0.2;
     /** The first alternative and the lookahead spare ASCII text the slow tests for scripts. */
     private static final Pattern WORD = Pattern.compile("[a-z0-9]++(?!\\P{ASCII})|(?=[a-z0-9\\P{ASCII}])(?:["
             + SpoiledAnswers.UNSPACED + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SpoiledAnswers.UNSPACED + "]]++)");
@@ -65,7 +67,7 @@ public final class SimilarPrompts {
         double[] shares = shares(index - first);
         Set<String> fitting = fitting(own);
         Set<String> seen = new HashSet<>();
-        return IntStream.range(0, shares.length).filter(other -> shares[other] > 0).boxed()
+        return IntStream.range(0, shares.length).filter(other -> shares[other] >= NEAR).boxed()
                 .sorted(Comparator.comparingDouble(other -> -shares[other]))
                 .filter(other -> !fitting.contains(block.get(other).text().strip())
                         && seen.add(block.get(other).prompt()))
