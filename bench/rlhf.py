@@ -173,8 +173,6 @@ class Bench:
             settings += job.settings
             if job.rule:
                 settings += flags(rater="people", ratings=RATINGS)
-            if job.rule and "preferences" not in job.files:
-                settings += flags(max_completion_length=NEW_TOKENS[job.data_set])
             if job.rule and job.automatic:
                 with raters.service(job.rule, self.work / f"{name}.port") as rater:
                     self.finish(job, settings + flags(rater=rater), out)
