@@ -25,8 +25,10 @@ final class OnlineRules {
     private static final int PATIENCE = 3;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
-    /** Measured: with a weaker penalty, the policy finds the faults of a reward model that has learned few pairs. */
-    private static final double STAGE_BETA = 0.3;
+    /** Measured: with a weaker penalty, the policy finds the faults of its reward model. */
+    private static final double STAGE_BETA = 0.1;
+    /** Measured: a few hundred ratings teach a reward model little content, and the policy then loses it. */
+    private static final double RATED_BETA = 0.3;
     private static final int USUAL_GROUP = 8; // as in TRL's recipes
 
     private OnlineRules() {}
@@ -61,7 +63,7 @@ final class OnlineRules {
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
         if (method.name().equals("grpo") && run.stage.orElse(null) instanceof RlhfStage.Policy policy
                 && policy.completions().isEmpty()) {
-            run.chosen.put("beta", STAGE_BETA);
+            run.chosen.put("beta", policy.rated() ? RATED_BETA : STAGE_BETA);
             // Measured on a CPU, where the training takes half of a step.
             if (run.model.gpus() == 0 && !policy.rated() && group >= USUAL_GROUP) {
                 run.chosen.put("trained_generations", group / 2);
