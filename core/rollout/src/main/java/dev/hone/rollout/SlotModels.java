@@ -207,7 +207,9 @@ final class SlotModels implements AutoCloseable {
     /** As {@link #extendPolicy(int[])}, for extensions that cover all slots. The tokens are those of each in turn. */
     Tensor extendPolicy(List<Extension> extensions, int[] tokens) {
         Part policy = parts.getFirst();
-        if (tokens.length == policy.cache.live() && extensions.size() == tokens.length) { return decode(tokens).policy; }
+        if (tokens.length == policy.cache.live() && extensions.size() == tokens.length) {
+            return decode(tokens).policy;
+        }
         return policy.cache.live() == 1
                 ? extendPolicy(tokens)
                 : policy.model.extendLogits(extensions, tokens, policy.cache);

@@ -102,7 +102,8 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
             List<Proposed> right = new ArrayList<>();
             for (Proposed each : open) {
                 ActiveRow row = rows.get(each.slot);
-                if (position + 1 < each.tokens.length && !row.isOver() && row.lastToken() == each.tokens[position + 1]) {
+                if (position + 1 < each.tokens.length && !row.isOver()
+                        && row.lastToken() == each.tokens[position + 1]) {
                     right.add(each);
                 } else {
                     models.shorten(each.slot, each.cached + position + 1);

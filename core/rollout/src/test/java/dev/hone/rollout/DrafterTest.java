@@ -111,11 +111,14 @@ class DrafterTest {
     /** At a low temperature, the samples of a prompt begin alike, and differ later. */
     @ParameterizedTest
     @ValueSource(strings = {"'model_type': 'qwen2', " + SIZES, "'model_type': 'mistral', 'sliding_window': 8, " + SIZES,
-            "'model_type': 'qwen3_moe', 'num_experts': 4, 'num_experts_per_tok': 2, 'moe_intermediate_size': 32, " + SIZES,
+            "'model_type': 'qwen3_moe', 'num_experts': 4, 'num_experts_per_tok': 2, 'moe_intermediate_size': 32, "
+                    + SIZES,
             "'model_type': 'gpt2', 'n_embd': 64, 'n_head': 4, 'n_layer': 2, 'n_positions': 200"})
     void severalRowsKeepTheirAnswers(String keys) {
-        HubConfig sizes = HubConfig.parse(("{'vocab_size': 26, 'initializer_range': 0.3, " + keys + "}").replace('\'', '"'));
-        GenerationConfig config = new GenerationConfig(30, 3, Sampling.of(0.3, 5), new StoppingCriteria(Set.of(), List.of()));
+        HubConfig sizes = HubConfig
+                .parse(("{'vocab_size': 26, 'initializer_range': 0.3, " + keys + "}").replace('\'', '"'));
+        GenerationConfig config = new GenerationConfig(30, 3, Sampling.of(0.3, 5),
+                new StoppingCriteria(Set.of(), List.of()));
         try (Decoder model = Decoder.random(sizes, 1, DType.FLOAT32, Device.CPU)) {
             RolloutEngine engine = RolloutEngine.builder(model).drafts(true).clock(() -> 0).build();
             assertThat(samples(engine, 2, config)).zipSatisfy(samples(new RolloutEngine(model), 2, config),
@@ -132,13 +135,18 @@ class DrafterTest {
     @CsvSource({"2, false", "2, true", "6, false"})
     void theDefaultDraftsChangeNoBit(int prompts, boolean adapted) {
         assumeTrue(NativeKernels.isLoaded(), "the native kernels are not built");
-        GenerationConfig config = new GenerationConfig(50, 4, Sampling.of(0.4, 5), new StoppingCriteria(Set.of(2), List.of()));
+        GenerationConfig config = new GenerationConfig(50, 4, Sampling.of(0.4, 5),
+                new StoppingCriteria(Set.of(2), List.of()));
         EngineLimits limits = new EngineLimits(16, Long.MAX_VALUE, Long.MAX_VALUE);
         try (Decoder small = SmallModel.make(3);
                 Decoder model = Decoder.random(HubConfig.parse(small.config().json().put("hidden_size", 256)
                         .put("initializer_range", 0.1).toString()), 1, DType.FLOAT32, Device.CPU);
                 Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4), 1)) {
-            if (adapted) { lora.on(); } else { lora.off(); }
+            if (adapted) {
+                lora.on();
+            } else {
+                lora.off();
+            }
             RolloutEngine engine = RolloutEngine.builder(model).limits(limits).clock(() -> 0).build();
             RolloutEngine plain = RolloutEngine.builder(model).limits(limits).drafts(false).build();
             assertThat(samples(engine, prompts, config)).zipSatisfy(samples(plain, prompts, config),

@@ -254,7 +254,9 @@ final class DecoderStack implements LayerStack {
         return pass(
                 group -> groups.get(group)
                         .steps(keys(cache, group), extensions, table -> table.newest(positions, rotary)).orElseThrow(),
-                () -> { throw new IllegalStateException("a recurrent state cannot read extensions"); },
+                () -> {
+                    throw new IllegalStateException("a recurrent state cannot read extensions");
+                },
                 new Rows(ids, newest, List::of, Optional.of(cache)));
     }
 

@@ -110,7 +110,8 @@ class NativeKernelsTest {
                             .count();
                     assertThat(attend(cache, qkv, rows, NativeKernels.isLoaded())).isEqualTo(
                             attend(cache, qkv,
-                                    new StepRows(rows.lengths(), rows.slots(), liveRows, new int[liveRows.length], liveRows),
+                                    new StepRows(rows.lengths(), rows.slots(), liveRows, new int[liveRows.length],
+                                            liveRows),
                                     !Lines.VECTORS));
                 }
             }

@@ -173,8 +173,10 @@ public final class RunEstimate {
 
     private Time time(long steps) {
         Map<String, Double> phases = usual.seconds();
-        double generating = phases.getOrDefault("rollout", 0.0) + trainedShare() * phases.getOrDefault("experience", 0.0);
-        double learning = trainedShare() * phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
+        double generating = phases.getOrDefault("rollout", 0.0)
+                + trainedShare() * phases.getOrDefault("experience", 0.0);
+        double learning = trainedShare() * phases.getOrDefault("optimisation", 0.0)
+                + phases.getOrDefault("exchange", 0.0);
         double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
         learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))

@@ -65,7 +65,11 @@ final class ChangedDetail {
             int from = i;
             int otherFrom = j;
             while (i < own.size() && j < other.size() && !own.get(i).equals(other.get(j))) {
-                if (common[i + 1][j] >= common[i][j + 1]) { i++; } else { j++; }
+                if (common[i + 1][j] >= common[i][j + 1]) {
+                    i++;
+                } else {
+                    j++;
+                }
             }
             if (i == own.size() || j == other.size()) {
                 i = own.size();

@@ -68,7 +68,8 @@ record DetailPairs(List<Sample> rows, SimilarPrompts prompts, long seed, boolean
                 .collect(Collectors.groupingBy(word -> word, Collectors.counting()));
         List<MatchResult> ends = SpoiledAnswers.SENTENCE_END.matcher(text).results().toList();
         List<int[]> sentences = IntStream.range(0, ends.size())
-                .mapToObj(i -> new int[]{ends.get(i).start(), i + 1 < ends.size() ? ends.get(i + 1).start() : text.length()})
+                .mapToObj(i -> new int[]{ends.get(i).start(),
+                        i + 1 < ends.size() ? ends.get(i + 1).start() : text.length()})
                 .filter(range -> SimilarPrompts.words(text.substring(range[0], range[1]))
                         .anyMatch(word -> uses.getOrDefault(word, 0L) == 1 && isLong(word) && prompt.contains(word)))
                 .toList();

@@ -78,7 +78,8 @@ public final class SimilarPrompts {
     private double[] shares(int row) {
         double[] common = new double[block.size()];
         words.get(row).forEach(word -> rowsByWord.getOrDefault(word, List.of()).forEach(other -> common[other]++));
-        Arrays.setAll(common, other -> common[other] / (words.get(row).size() + words.get(other).size() - common[other]));
+        Arrays.setAll(common,
+                other -> common[other] / (words.get(row).size() + words.get(other).size() - common[other]));
         return common;
     }
 

@@ -138,14 +138,16 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     Optional<String> describe() {
         return Optional.of(Stream
                 .concat(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key()),
-                        further.entrySet().stream().filter(each -> each.getValue() > 0).map(each -> each.getValue() + " " + each.getKey()))
+                        further.entrySet().stream().filter(each -> each.getValue() > 0)
+                                .map(each -> each.getValue() + " " + each.getKey()))
                 .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
     }
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         missing.forEach(kind -> warnings.add(
-                "spoiled_pairs has skipped the kind " + kind.key() + ": it needs " + kind.needs() + " that fit max_length"));
+                "spoiled_pairs has skipped the kind " + kind.key() + ": it needs " + kind.needs()
+                        + " that fit max_length"));
         if (!further.isEmpty() && Collections.max(further.values()) == 0) {
             warnings.add(further.containsKey(SIMILAR)
                     ? "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"

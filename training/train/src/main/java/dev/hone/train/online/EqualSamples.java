@@ -13,8 +13,10 @@ final class EqualSamples {
     private EqualSamples() {}
 
     static Optional<Notice> warning(List<RolloutGroup> groups) {
-        long equal = groups.stream().map(RolloutGroup::rollouts).filter(samples -> samples.size() > 1 && samples.stream()
-                .allMatch(each -> Arrays.equals(each.completionIds(), samples.getFirst().completionIds()))).count();
+        long equal = groups.stream().map(RolloutGroup::rollouts)
+                .filter(samples -> samples.size() > 1 && samples.stream()
+                        .allMatch(each -> Arrays.equals(each.completionIds(), samples.getFirst().completionIds())))
+                .count();
         if (equal < Math.max(LEAST_PROMPTS, NEARLY_ALL * groups.size())) { return Optional.empty(); }
         return Optional.of(Notice.warning("no_progress", "all samples are equal for " + equal + " of the first "
                 + groups.size() + " prompts, so the reward has nothing to compare. Raise temperature, remove top_k and"

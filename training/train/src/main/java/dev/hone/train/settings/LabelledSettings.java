@@ -152,7 +152,8 @@ public record LabelledSettings(
         LabelledSettings usual = defaults();
         checks.require(pairs || pairChoice == usual.pairChoice, "pair_choice", pairChoice,
                 "nothing, for " + kind.title())
-                .require(pairs || spoiledPairs + similarPromptPairs + detailPairs > 0 || pairSeed == usual.pairSeed, "pair_seed",
+                .require(pairs || spoiledPairs + similarPromptPairs + detailPairs > 0 || pairSeed == usual.pairSeed,
+                        "pair_seed",
                         pairSeed,
                         "nothing, for " + kind.title())
                 .require(pairs || kind == DataKind.RANKED || spoiledPairs == 0, "spoiled_pairs", spoiledPairs,

@@ -16,7 +16,8 @@ class DetailPairsTest {
     @Test
     void eachResultDiffersInOneDetail() {
         assertThat(changed("food: Thai; pets: no; area: north\n", "food: Greek; pets: yes; area: north\n"))
-                .containsExactlyInAnyOrder("food: Greek; pets: no; area: north\n", "food: Thai; pets: yes; area: north\n");
+                .containsExactlyInAnyOrder("food: Greek; pets: no; area: north\n",
+                        "food: Thai; pets: yes; area: north\n");
     }
 
     @Test
@@ -39,7 +40,8 @@ class DetailPairsTest {
 
     private static Set<String> losers(BiFunction<Answer, RandomGenerator, Optional<String>> kind, String prompt,
             String answer) {
-        return IntStream.range(0, 50).mapToObj(seed -> kind.apply(new Answer(prompt, answer), new SplittableRandom(seed)))
+        return IntStream.range(0, 50)
+                .mapToObj(seed -> kind.apply(new Answer(prompt, answer), new SplittableRandom(seed)))
                 .flatMap(Optional::stream).collect(Collectors.toSet());
     }
 
@@ -47,7 +49,8 @@ class DetailPairsTest {
     void onlyALaterSentenceWithItsOwnWordOfThePromptIsOmitted() {
         assertThat(losers(DetailPairs::omitted, "name: Ruby; petsAllowed: yes; area: north",
                 "Ruby is a cafe. Pets are welcome. Ruby is nice! It is in the north.")).containsExactlyInAnyOrder(
-                        "Ruby is a cafe. Ruby is nice! It is in the north.", "Ruby is a cafe. Pets are welcome. Ruby is nice!");
+                        "Ruby is a cafe. Ruby is nice! It is in the north.",
+                        "Ruby is a cafe. Pets are welcome. Ruby is nice!");
         assertThat(losers(DetailPairs::omitted, "name: Ruby", "Ruby is a cafe.")).isEmpty();
     }
 

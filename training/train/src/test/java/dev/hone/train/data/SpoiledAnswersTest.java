@@ -161,10 +161,12 @@ class SpoiledAnswersTest {
     void aChangedPromptKeepsTheAnswerAndReplacesThePairOfASimilarPrompt() {
         Path file = RecipeRuns.in(folder).write("details", IntStream.range(0, 12).mapToObj(
                 i -> "{\"prompt\": \"%s\", \"chosen\": \"It is %d\", \"rejected\": \"no\"}".formatted(
-                        i < 10 ? "Say the number " + i : "Which day of week " + i + " or number?".repeat(9 * (i - 10)), i))
+                        i < 10 ? "Say the number " + i : "Which day of week " + i + " or number?".repeat(9 * (i - 10)),
+                        i))
                 .toList());
         TrainingData data = TrainingData.forScores(DataKind.PREFERENCES, RecipeRuns.POLICY,
-                ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "chat_template", "none")),
+                ConfigReader.record(DataSettings.class,
+                        Map.of("data", List.of(file.toString()), "chat_template", "none")),
                 ConfigReader.record(LabelledSettings.class, Map.of("detail_pairs", 1, "similar_prompt_pairs", 1)),
                 SampleOrder.Reads.ALL, ScorerInput.PLAIN);
 

@@ -246,7 +246,8 @@ class OnlineMistakesTest {
         runs.run("grpo", "varied", "--max_steps", "1", "--num_generations", "2");
         assertThat(runs.told().toString(StandardCharsets.UTF_8)).doesNotContain("all samples are equal");
         runs.told().reset();
-        assertThatThrownBy(() -> runs.run("grpo", "equal", "--max_steps", "1", "--num_generations", "2", "--top_k", "1"))
+        assertThatThrownBy(
+                () -> runs.run("grpo", "equal", "--max_steps", "1", "--num_generations", "2", "--top_k", "1"))
                 .hasMessageContaining("no weight has changed");
         assertThat(runs.told().toString(StandardCharsets.UTF_8))
                 .containsSubsequence("all samples are equal for 4 of the first 4 prompts", "step 1/1");

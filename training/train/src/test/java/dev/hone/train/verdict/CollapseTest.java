@@ -68,7 +68,8 @@ class CollapseTest {
     }
 
     private static boolean endsTheRun(IntFunction<String> text, boolean allowsCommonForm) {
-        CollapseMonitor monitor = new CollapseMonitor(texts(VARIED::get, "", false), 10, true, allowsCommonForm, () -> true,
+        CollapseMonitor monitor = new CollapseMonitor(texts(VARIED::get, "", false), 10, true, allowsCommonForm,
+                () -> true,
                 (_, _) -> {});
         monitor.answers(1, IntStream.range(0, 32)
                 .mapToObj(i -> Map.<String, Object>of("prompt", "p" + i, "completion", text.apply(i))).toList());
