@@ -77,7 +77,7 @@ class RlhfResumeTest {
         assertThat(other.run(out, "--resume").refusal()).contains("the training of sft (model changed)");
         assertThat(content(out)).isEqualTo(before);
         assertThat(job.finish(out, "--overwrite --reward.learning_rate 0.01")).contains("sft: already done",
-                "reward: runs again");
+                "reward: runs again").containsPattern("the whole pipeline takes about [^(]+\\(reward ");
     }
 
     @Test

@@ -62,6 +62,12 @@ public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<S
         return this;
     }
 
+    /** The estimate of the other stages. */
+    public PipelineEstimate without(Set<String> names) {
+        return new PipelineEstimate(site, stages.stream().filter(stage -> !names.contains(stage.name())).toList(),
+                faults, overrun);
+    }
+
     /** Whether all stages have an estimate and enough of each resource. */
     public boolean fits() { return faults.isEmpty() && shortfalls().isEmpty(); }
 

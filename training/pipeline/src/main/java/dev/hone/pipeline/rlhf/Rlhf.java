@@ -34,6 +34,7 @@ import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.resume.Discarded;
 import dev.hone.pipeline.resume.PipelineState;
+import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
@@ -222,15 +223,25 @@ public final class Rlhf {
     /** Reports the choices and the plan. A pipeline that is only written may be meant for another machine. */
     private RlhfDraft fittingDraft(RlhfDraft.Writer writer) {
         RlhfDraft draft = writer.on(site());
-        draft.estimate().notices().forEach(notice -> notice.sendTo(notes));
+        PipelineEstimate remaining = draft.estimate().without(finishedStages(draft.content()));
+        remaining.notices().forEach(notice -> notice.sendTo(notes));
         draft.notices().forEach(notice -> notice.sendTo(notes));
-        RemainingPlan.advice(draft.estimate()).ifPresent(notice -> notice.sendTo(notes));
+        RemainingPlan.advice(remaining).ifPresent(notice -> notice.sendTo(notes));
         if (settings.writeOnly()) {
             writer.fit(draft).problem().ifPresent(problem -> Notice.warning("memory", problem).sendTo(notes));
         } else {
             writer.fit(draft).require();
         }
         return draft;
+    }
+
+    /** The stages whose results stay from an earlier run in the folder. */
+    private Set<String> finishedStages(PipelineFile.Content content) {
+        if (!Files.exists(settings.out().resolve(PipelineState.FILE))) { return Set.of(); }
+        PipelineSettings all = PipelineSettings.of(file(), false, true);
+        PipelinePlan plan = plan(settings.out(), content, kinds).fetch(all, notes);
+        return StageDecision.all(all, plan, PipelineState.of(plan)).stream().filter(each -> !each.runs())
+                .map(each -> each.stage().name()).collect(Collectors.toSet());
     }
 
     private void create(RlhfSettings local) {

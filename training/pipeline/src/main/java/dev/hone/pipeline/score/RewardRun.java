@@ -67,8 +67,7 @@ public final class RewardRun {
         new Checks()
                 .require(labelled.similarPromptPairs() == 0, "similar_prompt_pairs", labelled.similarPromptPairs(),
                         "0, for scoring")
-                .require(labelled.detailPairs() == 0, "detail_pairs", labelled.detailPairs(),
-                        "0, for scoring")
+                .require(labelled.detailPairs() == 0, "detail_pairs", labelled.detailPairs(), "0, for scoring")
                 .require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
                         "It adds training rows. hone gate tests a reward model on spoiled answers.")
                 .done();
