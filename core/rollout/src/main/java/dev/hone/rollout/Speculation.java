@@ -3,9 +3,8 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.rollout.sampling.DecodingStrategy.Draft;
-import dev.hone.tensor.Scope;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.text.tokenizer.TokenSet;
@@ -73,7 +72,8 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
                 all.add(new Proposed(slot, rows.get(slot).length() - 1, tokens.get(group), first));
             }
         }
-        int chosen = check(all, scores, _ -> Optional.empty());
+        Supplier<Integer> checks = () -> check(all, scores, _ -> Optional.empty());
+        int chosen = models.extendsExactly() ? ParallelFor.briefPass(checks) : checks.get(); // on the pass's threads
         pass.checked();
         return chosen;
     }
@@ -94,10 +94,10 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
         int chosen = 0;
         List<Proposed> open = all;
         for (int position = 0; !open.isEmpty(); position++) {
-            try (Scope scope = Scope.open()) {
-                chooser.choose(open.stream().map(each -> rows.get(each.slot)).toList(),
-                        new Scores(select(scores, open, position), guide.apply(position)), models.choosers());
-            }
+            int[] lines = new int[open.size()];
+            for (int i = 0; i < lines.length; i++) { lines[i] = open.get(i).first + position; }
+            chooser.choose(open.stream().map(each -> rows.get(each.slot)).toList(), lines,
+                    new Scores(scores, guide.apply(position)), models.choosers());
             chosen += open.size();
             List<Proposed> right = new ArrayList<>();
             for (Proposed each : open) {
@@ -112,12 +112,5 @@ record Speculation(List<ActiveRow> rows, SlotModels models, TokenChooser chooser
             open = right;
         }
         return chosen;
-    }
-
-    private static Tensor select(Tensor scores, List<Proposed> open, int position) {
-        int[] places = open.stream().mapToInt(each -> each.first + position).toArray();
-        return IntStream.range(0, places.length).allMatch(i -> places[i] == places[0] + i)
-                ? scores.narrow(0, places[0], places.length)
-                : scores.indexSelect(0, Tensors.indices(places));
     }
 }

@@ -24,17 +24,22 @@ import org.jspecify.annotations.Nullable;
 record TokenChooser(int version) {
     /** @param scores of the next token, in the order of the rows */
     void choose(List<ActiveRow> rows, Scores scores, Collective ranks) {
+        choose(rows, IntStream.range(0, rows.size()).toArray(), scores, ranks);
+    }
+
+    /** @param lines for each row, its place in the policy's scores */
+    void choose(List<ActiveRow> rows, int[] lines, Scores scores, Collective ranks) {
         @Nullable
         Choice[] choices = new Choice[rows.size()];
         int[] host = IntStream.range(0, choices.length).filter(i -> rows.get(i).rules().device().isEmpty()).toArray();
-        if (host.length < choices.length) { onDevice(rows, scores.policy(), choices); }
-        if (host.length > 0) { onHost(rows, host, scores, choices); }
+        if (host.length < choices.length) { onDevice(rows, lines, scores.policy(), choices); }
+        if (host.length > 0) { onHost(rows, host, lines, scores, choices); }
         if (ranks.size() > 1) { agree(rows, choices, ranks); }
         for (int i = 0; i < choices.length; i++) {
             ActiveRow row = rows.get(i);
             Choice choice = choices[i];
             if (choice == null || row.isOver()) { continue; }
-            int place = i;
+            int place = lines[i];
             guarded(row, () -> {
                 row.add(choice, version);
                 row.listener().onToken(token(row, choice, scores.policy(), place));
@@ -69,16 +74,16 @@ record TokenChooser(int version) {
     }
 
     /** Chooses tokens for rows with equal sampling settings together. Their random numbers are in the questions. */
-    private static void onDevice(List<ActiveRow> rows, Tensor scores, @Nullable Choice[] choices) {
+    private static void onDevice(List<ActiveRow> rows, int[] lines, Tensor scores, @Nullable Choice[] choices) {
         Map<Sampling, List<Integer>> groups = IntStream.range(0, rows.size()).boxed()
                 .filter(i -> rows.get(i).rules().device().isPresent())
                 .collect(Collectors.groupingBy(i -> rows.get(i).rules().generation().sampling().withSeed(0),
                         LinkedHashMap::new, Collectors.toList()));
         groups.forEach((sampling, places) -> {
-            Tensor selected = places.size() == rows.size()
+            int[] own = places.stream().mapToInt(i -> lines[i]).toArray();
+            Tensor selected = Arrays.equals(own, IntStream.range(0, Math.toIntExact(scores.size(0))).toArray())
                     ? scores
-                    : scores.indexSelect(0, Tensors.indices(places.stream().mapToInt(i -> i).toArray())
-                            .to(scores.device()));
+                    : scores.indexSelect(0, Tensors.indices(own).to(scores.device()));
             List<Optional<Choice>> chosen = rows.get(places.getFirst()).rules().device().orElseThrow().tryChoose(
                     selected,
                     places.stream().map(i -> rows.get(i).question(TokenSet.ALL)).toList(),
@@ -97,14 +102,15 @@ record TokenChooser(int version) {
     }
 
     /** Runs constraints one after the other, and all other rows on several threads. */
-    private static void onHost(List<ActiveRow> rows, int[] places, Scores scores, @Nullable Choice[] choices) {
+    private static void onHost(List<ActiveRow> rows, int[] places, int[] lines, Scores scores,
+            @Nullable Choice[] choices) {
         LogitRows policy = LogitRows.of(scores.policy());
         Optional<LogitRows> guide = scores.guide().map(LogitRows::of);
         int[] free = IntStream.of(places).filter(i -> rows.get(i).rules().onlySamples())
                 .toArray();
-        ParallelFor.each(free.length, n -> {
+        ParallelFor.forRows(free.length, free.length, n -> {
             ActiveRow row = rows.get(free[n]);
-            guarded(row, () -> choices[free[n]] = row.rules().sampler().choose(policy.row(free[n]),
+            guarded(row, () -> choices[free[n]] = row.rules().sampler().choose(policy.row(lines[free[n]]),
                     row.question(TokenSet.ALL)));
         });
         for (int i : places) {
@@ -113,7 +119,7 @@ record TokenChooser(int version) {
             if (row.rules().onlySamples()) { continue; }
             guarded(row, () -> {
                 LogitsProcessor.Written written = row.written(guide.map(all -> all.row(i)));
-                float[] changed = constraint.scores(policy.row(i), written);
+                float[] changed = constraint.scores(policy.row(lines[i]), written);
                 float[] biased = constraint.biased(changed, written);
                 Sampler.Question question = row.question(constraint.allowed(written));
                 choices[i] = row.rules().decoding().choose(row.rules().sampler(), changed, biased,

@@ -20,6 +20,8 @@ public final class PassCosts {
     private static final double KEPT = 0.999;
     /** The weight of a pass in the recent speed. */
     private static final double RECENT = 0.03;
+    /** Measured: the worth of a token among several rows. They gain unevenly, and the slowest one needs its passes. */
+    private static final double UNEVEN = 0.7;
 
     private final double[] bySize;
     private double drafting;
@@ -64,7 +66,7 @@ public final class PassCosts {
         double bestGain = 0;
         double tokens = 0;
         for (int proposals = 1; proposals <= chances.length; proposals++) {
-            tokens += chances[proposals - 1];
+            tokens += chances[proposals - 1] * (rows > 1 ? UNEVEN : 1);
             double gain = tokens / rows - speed * (cost(rows, proposals) - 1);
             if (gain > bestGain) {
                 best = proposals;

@@ -45,7 +45,11 @@ final class Candidates {
         Arrays.sort(sums);
         float least = (float) (sums[sums.length - k] / LogitRows.BLOCK / 2);
         IntStream.Builder kept = IntStream.builder();
-        for (int id = 0; id < weights.length; id++) { if (weights[id] >= least) { kept.add(id); } }
+        for (int block = 0; block < sums.length; block++) {
+            if (row.sums()[block] < least) { continue; }
+            int end = Math.min(weights.length, (block + 1) * LogitRows.BLOCK);
+            for (int id = block * LogitRows.BLOCK; id < end; id++) { if (weights[id] >= least) { kept.add(id); } }
+        }
         int[] ids = kept.build().toArray();
         float[] few = new float[ids.length];
         for (int i = 0; i < ids.length; i++) { few[i] = weights[ids[i]]; }

@@ -109,6 +109,12 @@ final class VectorStepAttention {
                     .sorted(Comparator.comparingInt(row -> leaders[row])).mapToInt(row -> row).toArray());
         }
 
+        /** The first row of each sequence. */
+        int[] starts() {
+            return IntStream.range(0, slots.length).filter(row -> row == 0 || slots[row][0] != slots[row - 1][0])
+                    .toArray();
+        }
+
         /** The slot from which a row reads the tokens before {@code end}. */
         int holder(int row, int end) { return end <= shared[row] ? leaders[row] : slots[row][0]; }
     }
@@ -128,25 +134,29 @@ final class VectorStepAttention {
         Reader in = Reader.of(qkv);
         Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
         ParallelFor.forRows(rows, parts, part -> {
-            VectorStepAttention attention = attentions.get();
-            Group group = attention.new Group();
+            Group group = attentions.get().new Group();
             for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
-                int row = i < order.length ? order[i] : i;
-                if (attention.read(row, in)) {
-                    for (int head = 0; head < shape.keyHeads(); head++) { group.attend(row, head); }
-                }
-                group.tiles.write(row, attention.result);
+                group.compute(i < order.length ? order[i] : i, in);
             }
         });
         return out;
     }
 
-    /** As {@link #apply}, for rows that can follow each other in a slot. */
+    /** As {@link #apply}, for rows that can follow each other in a slot. Threads share few sequences by their heads. */
     static Tensor extend(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
         int count = Math.toIntExact(qkv.size(0));
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), count, (long) shape.heads() * shape.size());
         Reader in = Reader.of(qkv);
         Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
+        int[] starts = kept.rows().starts();
+        if (starts.length > ParallelFor.threads()) {
+            ParallelFor.forRows(count, starts.length, sequence -> {
+                Group group = attentions.get().new Group();
+                int end = sequence + 1 < starts.length ? starts[sequence + 1] : count;
+                for (int row = starts[sequence]; row < end; row++) { group.compute(row, in); }
+            });
+            return out;
+        }
         VectorStepAttention[] rows = new VectorStepAttention[count];
         int live = 0;
         for (int row = 0; row < count; row++) {
@@ -204,6 +214,12 @@ final class VectorStepAttention {
         private final StepTiles tiles = StepTiles.of(kept, shape, out.memory(), inC);
         private final float[] queries = new float[shape.group() * shape.size()];
         private final float[] scores = new float[shape.group() * room];
+
+        /** Writes all heads of a row. The earlier tokens of its slot must be in the cache. */
+        void compute(int row, Reader in) {
+            if (read(row, in)) { for (int head = 0; head < shape.keyHeads(); head++) { attend(row, head); } }
+            tiles.write(row, result);
+        }
 
         void attend(int row, int head) {
             int size = shape.size();
