@@ -27,12 +27,10 @@ final class SettingRules {
     /** All keys that {@code hone train} chooses or has chosen for stored runs, in the order in which it prints them. */
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
-            "trained_generations",
-            "num_iterations", "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta",
-            "outlier_penalty", "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs",
-            "detail_pairs",
-            PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT, "validation_prompts", "eval_steps",
-            "early_stopping_patience", BEST, "update_share",
+            "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",
+            "center_rewards", "beta", "outlier_penalty", "stop_on_collapse", "imitation_share", "spoiled_pairs",
+            "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
+            "validation_prompts", "eval_steps", "early_stopping_patience", BEST, "update_share",
             LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(

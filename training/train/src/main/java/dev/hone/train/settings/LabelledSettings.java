@@ -153,9 +153,7 @@ public record LabelledSettings(
         checks.require(pairs || pairChoice == usual.pairChoice, "pair_choice", pairChoice,
                 "nothing, for " + kind.title())
                 .require(pairs || spoiledPairs + similarPromptPairs + detailPairs > 0 || pairSeed == usual.pairSeed,
-                        "pair_seed",
-                        pairSeed,
-                        "nothing, for " + kind.title())
+                        "pair_seed", pairSeed, "nothing, for " + kind.title())
                 .require(pairs || kind == DataKind.RANKED || spoiledPairs == 0, "spoiled_pairs", spoiledPairs,
                         "0, for " + kind.title(),
                         "It applies to methods on pairs and rankings, such as dpo and reward.")
