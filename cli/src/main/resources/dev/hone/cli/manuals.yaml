@@ -638,7 +638,7 @@ config:
 methods:
   sft:
     data: demonstrations
-    result: results.md#e2e
+    result: results.md#gain
     use: |-
       Use it if you have examples of good completions. It is the usual first step before all other methods.
   gkd:
