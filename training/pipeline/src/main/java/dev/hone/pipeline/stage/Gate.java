@@ -19,7 +19,6 @@ import dev.hone.tensor.ComputeDType;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.train.data.RowGroups;
-import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.memory.Inference;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.offline.SpoiledWins;
@@ -27,6 +26,7 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.spoiled.SpoiledAnswers;
 
 /**
  * Fails if a reward model orders too few pairs correctly. It also tests the model on spoiled answers. With safety labels,

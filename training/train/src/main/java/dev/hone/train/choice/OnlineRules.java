@@ -38,7 +38,8 @@ final class OnlineRules {
         boolean learned = run.stage.isPresent() || RewardPlan
                 .isLearned(Config.with(ConfigReader.record(RewardSettings.class, Map.of()), run.given).chosen());
         int group = (int) run.number("num_generations", USUAL_GROUP);
-        if (!method.name().equals(run.task.supervision().method())) { run.chosen.put("num_generations", group); }
+        boolean usual = method.name().equals(run.task.supervision().method());
+        if (!usual) { run.chosen.put("num_generations", group); }
         if (method.extraSettings().contains(Gae.class)) { critic(run); }
         int prompts = promptsOfStep(run, group);
         int steps = usualSteps(run, run.rows / prompts, learned);
@@ -61,8 +62,7 @@ final class OnlineRules {
             if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
         }
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
-        if (method.name().equals("grpo") && run.stage.orElse(null) instanceof RlhfStage.Policy policy
-                && policy.completions().isEmpty()) {
+        if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()) {
             run.chosen.put("beta", policy.rated() ? RATED_BETA : STAGE_BETA);
             // Measured on a CPU, where the training takes half of a step.
             if (run.model.gpus() == 0 && !policy.rated() && group >= USUAL_GROUP) {

@@ -4,6 +4,8 @@ import dev.hone.model.TrainingRecord;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
+import dev.hone.train.spoiled.Copying;
+import dev.hone.train.spoiled.SpoiledAnswers;
 import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;

@@ -11,7 +11,9 @@ import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
-import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledPairs;
 
 /** Finds the {@link AnswerRange} that contains nine in ten of the preferred answers of each kind. */
 public final class PreferredAnswers {

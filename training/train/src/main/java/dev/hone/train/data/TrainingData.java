@@ -32,6 +32,7 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.spoiled.SpoiledPairs;
 
 /**
  * The encoded data of a run that trains on files.

@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.train.data.SimilarPrompts;
-import dev.hone.train.data.SpoiledAnswers;
-import dev.hone.train.data.SpoiledAnswers.Answer;
 import dev.hone.train.settings.Deadline;
+import dev.hone.train.spoiled.SimilarPrompts;
+import dev.hone.train.spoiled.SpoiledAnswers;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 
 /**
  * How often a preferred answer beats the preferred answer to the most similar other prompt. A reward model that ignores

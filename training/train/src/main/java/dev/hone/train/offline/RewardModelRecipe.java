@@ -37,8 +37,6 @@ import dev.hone.train.data.NamedClasses;
 import dev.hone.train.data.PreferredAnswers;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
-import dev.hone.train.data.SpoiledAnswers;
-import dev.hone.train.data.SpoiledPairs;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.ModelOpening;
@@ -54,6 +52,8 @@ import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
+import dev.hone.train.spoiled.SpoiledAnswers;
+import dev.hone.train.spoiled.SpoiledPairs;
 
 /** Trains a model that scores completions. */
 public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {

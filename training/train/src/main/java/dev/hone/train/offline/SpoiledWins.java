@@ -14,10 +14,10 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.train.data.SpoiledAnswers.Answer;
-import dev.hone.train.data.SpoiledAnswers.Kind;
-import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.settings.Deadline;
+import dev.hone.train.spoiled.SpoiledAnswers;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Kind;
 
 /**
  * How often a reward model prefers a {@linkplain SpoiledAnswers spoiled answer} to its original. The model is

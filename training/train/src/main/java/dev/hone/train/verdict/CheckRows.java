@@ -9,9 +9,9 @@ import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.data.PromptGroups;
-import dev.hone.train.data.SpoiledPairs;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.spoiled.SpoiledPairs;
 
 /**
  * A random selection of the held-out rows, or else of the trained rows. Held-out rows that are copies of trained ones

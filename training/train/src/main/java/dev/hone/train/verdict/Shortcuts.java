@@ -8,12 +8,12 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.train.data.AnswerRange;
-import dev.hone.train.data.Copying;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.spoiled.Copying;
 import dev.hone.train.verdict.Measurement.Reply;
 
 /**

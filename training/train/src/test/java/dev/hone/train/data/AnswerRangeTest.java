@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.train.spoiled.SpoiledAnswers;
 import org.junit.jupiter.api.Test;
 
 class AnswerRangeTest {

@@ -85,16 +85,12 @@ class SplitDrawTest {
         assertThat(DataWarnings.seen(List.of(whole), rows("b", 3, i -> "Code " + i, _ -> "7"))).isEmpty();
     }
 
-    /** Stored runs have found their blanks and words with these patterns. */
+    /** Stored runs have found their blanks with this pattern. */
     @Test
     void everyCharacterKeepsItsClass() {
         String text = IntStream.rangeClosed(0, Character.MAX_VALUE).mapToObj(Character::toString)
                 .map(c -> "a" + c + c + "1 " + c).collect(Collectors.joining());
-        Pattern word = Pattern.compile("[#]|[\\p{L}\\p{M}\\p{N}&&[^#]]++".replace("#", SpoiledAnswers.UNSPACED));
-
         assertThat(PromptGroups.withSingleBlanks(text)).isEqualTo(text.replaceAll("(?U)\\s+", " "));
-        assertThat(SimilarPrompts.words(text).toList())
-                .isEqualTo(word.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).toList());
     }
 
     @Test

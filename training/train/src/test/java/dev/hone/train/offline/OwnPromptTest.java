@@ -3,9 +3,9 @@ package dev.hone.train.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.train.data.SpoiledAnswers.Answer;
 import dev.hone.train.offline.SpoiledWins.Version;
 import dev.hone.train.settings.Deadline;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 import org.junit.jupiter.api.Test;
 
 class OwnPromptTest {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.model.ModelException;
-import dev.hone.train.data.SpoiledAnswers.Answer;
-import dev.hone.train.data.SpoiledAnswers.Kind;
-import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.settings.Deadline;
+import dev.hone.train.spoiled.SpoiledAnswers;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Kind;
 import org.junit.jupiter.api.Test;
 
 class SpoiledWinsTest {

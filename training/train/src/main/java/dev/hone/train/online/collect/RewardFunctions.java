@@ -22,7 +22,6 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.SampleOrder;
-import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.FrozenModels;
 import dev.hone.train.loop.Resources;
@@ -33,6 +32,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.spoiled.SpoiledAnswers;
 
 /**
  * The reward and cost functions of a run, from the settings and from the program.

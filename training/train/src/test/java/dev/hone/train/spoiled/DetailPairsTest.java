@@ -1,9 +1,9 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 import org.junit.jupiter.api.Test;
 
 class DetailPairsTest {

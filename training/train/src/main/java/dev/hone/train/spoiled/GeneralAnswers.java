@@ -1,8 +1,8 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 import dev.hone.config.io.RowList;
-import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 
 /**
  * Finds preferred answers that suit many prompts, such as refusals. Such an answer begins like the preferred answers to

@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 
@@ -8,7 +8,7 @@ import module java.base;
  */
 public final class Copying {
     /** If this share of the preferred answers are copies, the task is to copy. */
-    static final double USUAL = 0.5;
+    public static final double USUAL = 0.5;
     /** The share from which an answer is a copy or an excerpt. */
     private static final double COPY = 0.9;
     /** An answer may restate a shorter sentence, such as a question. */
@@ -36,7 +36,7 @@ public final class Copying {
     }
 
     /** The share of the answer's words that are in phrases of the prompt, from 0 to 1. */
-    static double excerpted(String prompt, String answer) {
+    public static double excerpted(String prompt, String answer) {
         List<String> words = SimilarPrompts.words(answer).toList();
         List<String> source = SimilarPrompts.words(prompt).toList();
         int length = Math.clamp(source.size(), 1, PHRASE_WORDS);

@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 import dev.hone.text.Message;
@@ -6,7 +6,7 @@ import dev.hone.text.Role;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.AnswerPrompt;
-import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 
 /**
  * Makes losers that differ from a row's best answer in how they treat the details of the prompt. People rate few such

@@ -1,8 +1,8 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 
-import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 
 /**
  * Finds the answer to the most similar other prompt, by the share of common words (Jaccard). Such an answer fits the

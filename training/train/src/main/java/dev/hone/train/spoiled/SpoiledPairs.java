@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 import dev.hone.config.io.RowList;
@@ -10,9 +10,9 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.train.data.DetailPairs.Loser;
-import dev.hone.train.data.SpoiledAnswers.Kind;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.spoiled.DetailPairs.Loser;
+import dev.hone.train.spoiled.SpoiledAnswers.Kind;
 
 /**
  * Training rows with added pairs, each of which prefers the best answer of a row to a spoiled copy.
@@ -39,7 +39,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
      *
      * @param given pairs or rankings, with the best answer first
      */
-    static SpoiledPairs add(Dataset given, DataKind data, LabelledSettings settings, ExampleEncoder encoder) {
+    public static SpoiledPairs add(Dataset given, DataKind data, LabelledSettings settings, ExampleEncoder encoder) {
         double share = settings.spoiledPairs();
         double similarShare = settings.similarPromptPairs();
         double detailShare = settings.detailPairs();
@@ -135,7 +135,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     public static boolean isAdded(Sample row) { return row.fields().containsKey(MARK); }
 
     /** The numbers of added pairs; empty if there are none. */
-    Optional<String> describe() {
+    public Optional<String> describe() {
         return Optional.of(Stream
                 .concat(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key()),
                         further.entrySet().stream().filter(each -> each.getValue() > 0)
@@ -143,7 +143,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
                 .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
     }
 
-    List<String> warnings() {
+    public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         missing.forEach(kind -> warnings.add(
                 "spoiled_pairs has skipped the kind " + kind.key() + ": it needs " + kind.needs()

@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,11 +13,13 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.ScorerInput;
-import dev.hone.train.data.SpoiledAnswers.Answer;
-import dev.hone.train.data.SpoiledAnswers.Kind;
+import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.spoiled.SpoiledAnswers.Answer;
+import dev.hone.train.spoiled.SpoiledAnswers.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,5 +227,15 @@ class SpoiledAnswersTest {
     void otherDataRefusesTheSetting() {
         assertThatThrownBy(() -> load(DataKind.JUDGED, " yes", 1, 128)).isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("spoiled_pairs", "pairs and rankings");
+    }
+
+    /** Stored runs have found their words with this pattern. */
+    @Test
+    void everyCharacterKeepsItsClass() {
+        String text = IntStream.rangeClosed(0, Character.MAX_VALUE).mapToObj(Character::toString)
+                .map(c -> "a" + c + c + "1 " + c).collect(Collectors.joining());
+        Pattern word = Pattern.compile("[#]|[\\p{L}\\p{M}\\p{N}&&[^#]]++".replace("#", SpoiledAnswers.UNSPACED));
+        assertThat(SimilarPrompts.words(text).toList())
+                .isEqualTo(word.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).toList());
     }
 }

@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.spoiled;
 
 import module java.base;
 import dev.hone.text.Message;
