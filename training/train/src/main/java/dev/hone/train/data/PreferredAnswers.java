@@ -11,7 +11,6 @@ import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
-import dev.hone.train.spoiled.SpoiledAnswers;
 import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 import dev.hone.train.spoiled.SpoiledPairs;
 
