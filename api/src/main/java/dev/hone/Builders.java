@@ -375,7 +375,8 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Protection<Grpo<T>>,
             MethodOptions.Sampler<Grpo<T>>, MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>,
             MethodOptions.Asynchronous<Grpo<T>>, MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>,
-            MethodOptions.Group<Grpo<T>>, MethodOptions.Rehearsal<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
+            MethodOptions.Group<Grpo<T>>, MethodOptions.Beta<Grpo<T>>, MethodOptions.Rehearsal<Grpo<T>>,
+            MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Grpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {

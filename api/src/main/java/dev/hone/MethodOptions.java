@@ -598,4 +598,12 @@ public final class MethodOptions {
             {@code trained_generations}. */
         default B trainedGenerations(int value) { return with("trained_generations", value); }
     }
+
+    /** The settings of {@link dev.hone.train.settings.BetaSettings}. */
+    public interface Beta<B> extends Configurable<B> {
+        /** If the first completions have a higher entropy, in nats per token, beta falls in proportion. An unsure
+            policy can then move further. 0 = beta stays. A number of at least 0. Default: 0. Key:
+            {@code beta_entropy}. */
+        default B betaEntropy(double value) { return with("beta_entropy", value); }
+    }
 }

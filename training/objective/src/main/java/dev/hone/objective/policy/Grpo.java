@@ -2,12 +2,12 @@ package dev.hone.objective.policy;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Logistic;
 import dev.hone.objective.Metrics;
 import dev.hone.objective.Need;
-import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.advantage.Advantage.GroupRelative;
 import dev.hone.objective.policy.PolicyGradient.Clip;
@@ -71,7 +71,7 @@ public record Grpo(
         double entropyAdvantageAlpha,
         @Setting(value = "2", above = 1, needs = "entropy_advantage_alpha above 0", doc = "Limit this addition to the"
                 + " absolute advantage divided by kappa.")
-        double entropyAdvantageKappa) implements Objective<RolloutInputs> {
+        double entropyAdvantageKappa) implements KlPenaltyObjective {
     /** Levels of the importance ratio π/π_old. */
     public enum ImportanceLevel {
         /** One ratio for each token. */
@@ -101,6 +101,8 @@ public record Grpo(
 
     @Override
     public Set<Need> needs() { return needs(beta, entropyCoef + entropyAdvantageAlpha, topEntropyQuantile); }
+
+    @Override public Grpo withBeta(double other) { return Config.with(this, Map.of("beta", other)); }
 
     static Set<Need> needs(double beta, double entropyCoef, double topEntropyQuantile) {
         Set<Need> needs = EnumSet.noneOf(Need.class);

@@ -122,11 +122,12 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         }
         int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text))
                 .orElse(0);
+        List<Sample> answered = preferences.pairs().isEmpty() ? demonstrations : preferences.pairs();
         return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle,
                 () -> paired.pairs().size() > preferences.pairs().size()
                         ? Optional.of("an encoder was not measured on single judgements")
-                        : EncoderTexts.objection(preferences.pairs(), prompts.orElse(List.of())));
+                        : EncoderTexts.objection(answered, prompts.orElse(List.of())));
     }
 
     /**

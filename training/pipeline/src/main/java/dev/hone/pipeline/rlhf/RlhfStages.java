@@ -136,7 +136,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (imitates(round)) { stages.add(imitate(round)); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
         if (round == 1 && data.method().limitsCosts()) {
-            stages.add(scorer(stage(COST).data(StageRows.SAFETY), false));
+            stages.add(scorer(stage(COST).data(StageRows.SAFETY)));
         }
         if (hasGate()) {
             stages.add(gate(round));
@@ -211,14 +211,12 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS).data(StageRows.EARLIER);
         if (data.plain() && named.ratingRounds() > 0 && !hasEncoder()) { stage.plainText(); }
         rated(stage, "data", Stage.ROWS, 1, round);
-        return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round), named.ratingRounds() > 0);
+        return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round));
     }
 
     private boolean hasEncoder() { return TaskReader.isEncoder(rewardBase().standIn()); }
 
-    private StageDraft scorer(StageDraft stage, boolean rated) {
-        return stage.model(rewardBase()).choose(new RlhfStage.RewardModel(rated));
-    }
+    private StageDraft scorer(StageDraft stage) { return stage.model(rewardBase()).choose(new RlhfStage.RewardModel()); }
 
     private StageDraft gate(int round) {
         String heldOut = StageRows.heldOut(StageRows.PAIRS);
@@ -253,8 +251,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
             stage.maxCompletionLength(answerTokens());
         }
         if (!data.plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
-        return stage.choose(new RlhfStage.Policy(data.longestAnswer(), RatingBudget.completions(named),
-                named.ratingRounds() > 0));
+        return stage.choose(new RlhfStage.Policy(data.longestAnswer(), RatingBudget.completions(named)));
     }
 
     /** The rater judges if there is one, and otherwise the rewards of the last policy. */

@@ -29,6 +29,7 @@ class RewardEncoderTest {
     private final Map<String, Object> flags = new HashMap<>();
     private UnaryOperator<Config> files = config -> config.with(Map.of("model", folder.resolve("encoder")));
 
+    /** @param answer empty for prompts that people will rate */
     private Optional<Path> chosen(int width, String prompt, String answer) throws IOException {
         Path model = Files.createTempDirectory(folder, "model");
         for (String name : List.of("tokenizer.json", "tokenizer_config.json")) {
@@ -43,6 +44,10 @@ class RewardEncoderTest {
                 .mapToObj(
                         i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", answer + " " + i)));
         settings.putAll(Map.of("model", model, "preferences", List.of(pairs), "out", folder, "chat_template", "none"));
+        if (answer.isEmpty()) {
+            Results.replaceRows(pairs, IntStream.range(0, 60).mapToObj(i -> Results.row("prompt", i + " " + prompt)));
+            settings.putAll(Map.of("prompts", settings.remove("preferences"), "rater", "people"));
+        }
         RlhfSettings task = ConfigReader.record(RlhfSettings.class, settings);
         RlhfData data = RlhfData.write(task, List.of(RlhfSettings.Method.GRPO), model, _ -> {});
         return new RewardEncoder(task, data, Overrides.of(flags)).folder(files, notes::add);
@@ -55,13 +60,23 @@ class RewardEncoderTest {
         assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "--reward_from_sft");
     }
 
+    @Test
+    void shortEnglishRequestsGetTheEncoderBeforeAnyRating() throws IOException {
+        assertThat(chosen(SMALL, "Where can I eat near the harbour?", "")).contains(folder.resolve("encoder"));
+        assertThat(chosen(SMALL, "Where can I eat near the harbour? ".repeat(20), "")).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
             "Beschreibe die Mühle am Hafen | Die Mühle ist ein Lokal am Hafen, in dem man gut isst. | English",
             "Beschrijf de molen in de haven | De molen is een zaak in de haven met goed Thais eten en bier. | English",
             "描述港口的磨坊 | 磨坊是港口的一家泰国餐厅。 | English",
             "Décris le moulin du port | The mill is a place in the harbour. | English",
-            "Sort the list in place | It is done with items.sort(key=len) in the list. | code"})
+            "Sort the list in place | It is done with items.sort(key=len) in the list. | code",
+            "Was kann ich in der Stadt am Hafen essen? | '' | English",
+            "Wat is de beste molen in de haven? | '' | English",
+            "Write a Python function that sorts a list. | '' | code",
+            "What is 17 * 23? | '' | formulas"})
     void otherTextsGetTheLanguageModel(String prompt, String answer, String cause) throws IOException {
         assertThat(chosen(SMALL, prompt, answer)).isEmpty();
         assertThat(notes).singleElement().asString().contains("from the language model", cause);

@@ -25,10 +25,10 @@ final class OnlineRules {
     private static final int PATIENCE = 3;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
-    /** Measured: with a weaker penalty, the policy finds the faults of its reward model. */
-    private static final double STAGE_BETA = 0.1;
-    /** Measured: a few hundred ratings teach a reward model little content, and the policy then loses it. */
-    private static final double RATED_BETA = 0.3;
+    /** Measured: with a weaker penalty, a policy that knows its task loses what its reward model does not know. */
+    private static final double STAGE_BETA = 0.3;
+    /** Measured: a policy with more nats per token gains most with a weaker penalty. */
+    private static final double SURE_ENTROPY = 0.75;
     private static final int USUAL_GROUP = 8; // as in TRL's recipes
 
     private OnlineRules() {}
@@ -63,9 +63,10 @@ final class OnlineRules {
         }
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
         if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()) {
-            run.chosen.put("beta", policy.rated() ? RATED_BETA : STAGE_BETA);
+            run.chosen.put("beta", STAGE_BETA);
+            if (!run.gives("beta|environment")) { run.chosen.put("beta_entropy", SURE_ENTROPY); }
             // Measured on a CPU, where the training takes half of a step.
-            if (run.model.gpus() == 0 && !policy.rated() && group >= USUAL_GROUP) {
+            if (run.model.gpus() == 0 && group >= USUAL_GROUP) {
                 run.chosen.put("trained_generations", group / 2);
             }
         }

@@ -14,18 +14,14 @@ public sealed interface RlhfStage {
         private static final double SEEN_ROWS = 700;
     }
 
-    /** @param rated whether it learns ratings of the policy's own answers */
-    record RewardModel(boolean rated) implements RlhfStage {
-        public RewardModel() { this(false); }
-    }
+    record RewardModel() implements RlhfStage {}
 
     /**
      * @param longestAnswer among the preferred answers, in tokens
      * @param completions the most that the steps may sample; empty for no limit
-     * @param rated whether its reward model has learned ratings of the policy's own answers
      */
-    record Policy(int longestAnswer, OptionalInt completions, boolean rated) implements RlhfStage {
-        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty(), false); }
+    record Policy(int longestAnswer, OptionalInt completions) implements RlhfStage {
+        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty()); }
 
         /** Answers may be half as long again as the preferred ones. */
         public int completionLength() { return 16 * (int) Math.ceil(1.5 * (longestAnswer + 1) / 16); }
@@ -58,11 +54,7 @@ public sealed interface RlhfStage {
                 int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);
                 if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }
             }
-            case RewardModel(boolean rated) -> {
-                values.put("skip_long_rows", true);
-                // Measured: from few or wrong ratings alone, it learns length instead of the prompt's details.
-                if (rated) { values.put("similar_prompt_pairs", 0.5); }
-            }
+            case RewardModel _ -> values.put("skip_long_rows", true);
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 values.put("logging_steps", 1);

@@ -37,6 +37,7 @@ import dev.hone.train.online.collect.CachedSource;
 import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.EpisodeStore;
 import dev.hone.train.online.collect.Episodes;
+import dev.hone.train.online.collect.FirstCompletions;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.online.collect.RatingLog;
@@ -146,17 +147,18 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                 settings.training().seed());
         RolloutCollector collector = new RolloutCollector(current, sampling, episodes, functions, run.ranks(),
                 placed ? run.placement() : ModelPlacement.everywhere(run.ranks()), RowGroups.of(settings));
-        Optional<NamedReward> penalty = outlierPenalty(collector.with(new LocalSource(policy, exact, group)), run);
+        FirstCompletions first = new FirstCompletions(collector.with(new LocalSource(policy, exact, group)),
+                text.training());
+        Optional<NamedReward> penalty = outlierPenalty(first, run);
         return new Sources(penalty.map(functions::with).map(collector::with).orElse(collector),
                 new RolloutBatches.Background(ahead, !placed && !sharded),
-                model -> new LocalSource(model, exact, group));
+                model -> new LocalSource(model, exact, group), Optional.of(first).filter(_ -> episodes.isEmpty()));
     }
 
-    /** A resumed run has not loaded its checkpoint yet, so it measures the same initial weights. */
-    private Optional<NamedReward> outlierPenalty(RolloutCollector initial, Run run) {
+    private Optional<NamedReward> outlierPenalty(FirstCompletions first, Run run) {
         return outlierWeight() == 0 || episodes.isPresent()
                 ? Optional.empty()
-                : OutlierPenalty.of(initial, text.training(), online.rewards(),
+                : OutlierPenalty.of(first, online.rewards(),
                         settings.find(ProtectionSettings.class).orElseThrow(), run.listener());
     }
 
@@ -175,9 +177,10 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
      *
      * @param training collects the completions that the policy learns from
      * @param exact makes a source that computes like the saved model
+     * @param first empty in an environment
      */
     record Sources(RolloutCollector training, RolloutBatches.Background background,
-            Function<Decoder, CompletionSource> exact) {
+            Function<Decoder, CompletionSource> exact, Optional<FirstCompletions> first) {
         RolloutCollector of(Decoder model) { return training.with(exact.apply(model)); }
 
         RolloutCollector rival(Decoder model, LogitsProcessor change) {

@@ -14,6 +14,7 @@ import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.advantage.Advantage.OptimalValue;
+import dev.hone.objective.policy.KlPenaltyObjective;
 import dev.hone.objective.policy.MixturePolicy;
 import dev.hone.objective.policy.TaughtObjective;
 import dev.hone.objective.policy.TrustRegionObjective;
@@ -57,6 +58,7 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.BetaSettings;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.GroupSettings;
 import dev.hone.train.settings.PtxSettings;
@@ -163,13 +165,27 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         RolloutInputBuilder inputs = new RolloutInputBuilder(model, steps.options(), reading(teacher), run.placement());
         TrainStep step = objective instanceof TrustRegionObjective searched
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
-                : new SequenceStep<>(inputs, objective);
+                : new SequenceStep<>(inputs, withFittedBeta(sources, run));
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
         return new Training(batches, step, evaluation(sources, policy), subject(sources, policy)).with(following)
                 .with(mask)
                 .with(check(policy)).with(klLimit(model)).with(new TrustRegionStep.RejectionWarning())
                 .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))
                 .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList()));
+    }
+
+    /** The objective, with the {@code beta} that {@link BetaSettings} gives the initial policy. */
+    private Objective<RolloutInputs> withFittedBeta(Sources sources, Run run) {
+        Optional<BetaSettings> fit = settings.find(BetaSettings.class).filter(each -> each.betaEntropy() > 0);
+        if (fit.isEmpty() || sources.first().isEmpty() || !(objective instanceof KlPenaltyObjective given)
+                || given.beta() == 0) {
+            return objective;
+        }
+        double entropy = sources.first().get().entropy();
+        double beta = given.beta() * fit.get().factor(entropy);
+        run.listener().message(String.format(Locale.ROOT,
+                "beta is %.3g, because the first completions have an entropy of %.2f nats per token", beta, entropy));
+        return given.withBeta(beta);
     }
 
     private void reportCritics(Run run) {

@@ -13,6 +13,7 @@ import dev.hone.objective.advantage.Advantage.GroupRelative;
 import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.advantage.RewardShaping;
+import dev.hone.objective.policy.KlPenaltyObjective;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
@@ -84,6 +85,7 @@ public final class Methods {
             records.add(CriticSettings.class);
         }
         if (entry.extraSettings().contains(GroupRelative.class)) { records.add(GroupSettings.class); }
+        if (KlPenaltyObjective.class.isAssignableFrom(entry.type())) { records.add(BetaSettings.class); }
         if (entry.extraSettings().contains(Lagrangian.class)) { records.add(CostSettings.class); }
         records.addAll(List.of(RehearsalSettings.class, ComparisonSettings.Questions.class));
         return records;

@@ -53,11 +53,11 @@ class OnlineRulesTest {
     void aStageStaysNearerAndTrainsOnTheBestAndWorstSamples() {
         assertThat(choose(300, 0, Optional.empty(), Map.of("reward_model", "judge"))).containsEntry("beta", 0.05)
                 .doesNotContainKey("trained_generations");
-        assertThat(choose(300, 0, STAGE, Map.of())).containsEntry("beta", 0.1).containsEntry("trained_generations", 4);
+        assertThat(choose(300, 0, STAGE, Map.of())).containsEntry("beta", 0.3).containsEntry("beta_entropy", 0.75)
+                .containsEntry("trained_generations", 4);
         assertThat(choose(300, 1, STAGE, Map.of())).doesNotContainKey("trained_generations");
         assertThat(choose(300, 0, STAGE, Map.of("num_generations", 4))).doesNotContainKey("trained_generations");
-        assertThat(choose(300, 0, Optional.of(new RlhfStage.Policy(40, OptionalInt.empty(), true)), Map.of()))
-                .containsEntry("beta", 0.3).doesNotContainKey("trained_generations");
+        assertThat(choose(300, 0, STAGE, Map.of("beta", 0.2))).doesNotContainKey("beta_entropy");
     }
 
     @Test
@@ -68,7 +68,7 @@ class OnlineRulesTest {
 
     @Test
     void aRaterGetsNoMoreCompletionsThanAllowedAndCountsAsLearned() {
-        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600), false)),
+        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600))),
                 Map.of("time_budget", "1d", "per_device_train_batch_size", 16))).containsEntry("max_steps", 37)
                 .containsKeys("beta", "rehearsal_rows");
     }

@@ -9,11 +9,12 @@ import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.settings.BetaSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** GRPO with {@code validation_prompts} and {@code trained_generations}. */
+/** GRPO with {@code validation_prompts}, {@code trained_generations} and {@code beta_entropy}. */
 class ValidatedRunTest {
     private static final RewardFunction HIGH_IDS = input -> Score
             .of(Arrays.stream(input.completionIds()).average().orElse(0));
@@ -70,6 +71,21 @@ class ValidatedRunTest {
         assertThat(run("broken", falling, flags + " --resume true").steps()).isEqualTo(9);
         assertThat(SftJobTest.weights(folder.resolve("broken"))).isEqualTo(SftJobTest.weights(folder.resolve("whole")))
                 .isEqualTo(SftJobTest.weights(folder.resolve("exact")));
+    }
+
+    private Object weightsAfter(String out, String flags) throws IOException {
+        run(out, HIGH_IDS, "--max_steps 3 --verdict false " + flags);
+        return SftJobTest.weights(folder.resolve(out));
+    }
+
+    @Test
+    void anUnsurePolicyGetsAThirdOfBetaAlsoAfterAResume() throws IOException {
+        Object whole = weightsAfter("whole", "--beta 1.5");
+        assertThat(weightsAfter("sure", "--beta 1.5 --beta_entropy 50")).isEqualTo(whole);
+        run("unsure", HIGH_IDS, "--max_steps 3 --verdict false --beta 1.5 --beta_entropy 0.01 --stop_at 1");
+        assertThat(weightsAfter("unsure", "--beta 1.5 --beta_entropy 0.01 --resume true"))
+                .isEqualTo(weightsAfter("third", "--beta 0.5")).isNotEqualTo(whole);
+        assertThat(new BetaSettings(0.75).factor(1.5)).isEqualTo(0.5);
     }
 
     @Test

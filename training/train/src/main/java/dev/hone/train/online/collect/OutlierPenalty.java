@@ -2,11 +2,11 @@ package dev.hone.train.online.collect;
 
 import module java.base;
 import dev.hone.config.io.Notice;
-import dev.hone.config.io.RowList;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.TokenRules;
@@ -27,12 +27,8 @@ import dev.hone.train.settings.ProtectionSettings;
  */
 public record OutlierPenalty(AnswerRange usual, boolean byKind) implements BatchReward {
     private static final String NAME = "outlier_penalty";
-    /** Selects other draws than the training, its evaluations and the verdict. */
-    private static final long GENERATION = -3;
-    private static final int PROMPTS = 16;
-    private static final int SAMPLES = 2;
     /** The number of first completions that are scored. */
-    public static final int COMPLETIONS = SAMPLES * PROMPTS;
+    public static final int COMPLETIONS = FirstCompletions.COUNT;
     /** From this share of truncated completions on, a task is to write until the limit. */
     private static final double ALWAYS = 0.9;
     /** Few completions show only a part of the usual lengths. */
@@ -41,18 +37,16 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
     public OutlierPenalty(AnswerRange usual) { this(usual, TokenRules.current().scoresOneAnswerText()); }
 
     /**
-     * Measures the first completions of the policy, and creates the penalty. All ranks call it together.
+     * Creates the penalty. All ranks call it together.
      *
-     * @param collector generates with the initial weights
      * @return empty if the completions are always cut off
      */
-    public static Optional<NamedReward> of(RolloutCollector collector, List<PromptRow> all, RewardPlan rewards,
+    public static Optional<NamedReward> of(FirstCompletions completions, RewardPlan rewards,
             ProtectionSettings settings, RunListener listener) {
-        List<PromptRow> prompts = RowList.spaced(all, PROMPTS);
-        List<RolloutGroup> groups = collector.collect(prompts, COMPLETIONS / prompts.size(), GENERATION, 0)
-                .groups();
+        List<RolloutGroup> groups = completions.groups();
+        Optional<ReplyDecoder> replies = completions.collector.sampling().stop().replies();
         List<RewardInput> first = groups.stream().flatMap(group -> group.attempts().stream()
-                .map(attempt -> attempt.input(group.prompt(), collector.sampling().stop().replies()))).toList();
+                .map(attempt -> attempt.input(group.prompt(), replies))).toList();
         List<ReplyParts> ended = first.stream().filter(input -> input.stop() != StopReason.LENGTH)
                 .map(RewardInput::parts).toList();
         if (ended.size() <= (1 - ALWAYS) * first.size()) {
@@ -63,7 +57,7 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
         Optional<AnswerRange> trained = RewardPlan.models(rewards.rewards()).stream().filter(Files::isDirectory)
                 .flatMap(folder -> AnswerRange.read(folder).stream()).reduce(AnswerRange::with);
         AnswerRange usual = trained.map(range -> settings.penaliseCopies() ? range.withPenaltyForCopies() : range)
-                .orElseGet(() -> initial(ended, prompts));
+                .orElseGet(() -> initial(ended, completions.prompts));
         if (usual.freeCopies()) {
             listener.notice(Notice.warning("data", "many preferred answers copy their prompt, so copies have no " + NAME
                     + ". The policy can learn to copy nearly always. If you do not want that, set penalise_copies true"));
