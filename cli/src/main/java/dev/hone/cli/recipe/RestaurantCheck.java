@@ -10,6 +10,8 @@ public final class RestaurantCheck {
     private static final Pattern FACT = Pattern.compile("([A-Za-z][A-Za-z ]*)\\[([^]]*)]");
     private static final String CHILDREN = "(famil|kid|child)";
     private static final String NO_CHILDREN = "(\\bnot?\\b|\\bnon|n't)(\\W+\\w+){0,3}\\W*" + CHILDREN + "|adult";
+    /** A claim without a negation before it. A description can make it and deny it too. */
+    private static final String FOR_CHILDREN = "(?<!(\\bnot?\\b|\\bnon|n't)[^.]{0,30})" + CHILDREN + "\\w*\\W?friendly";
     private static final String LOW = "low|poor|\\b(1|one)\\b";
     private static final String MIDDLE = "average|moderate|\\b(3|three)\\b";
     private static final String HIGH = "high|excellent|\\b(5|five)\\b";
@@ -48,6 +50,7 @@ public final class RestaurantCheck {
             if (!facts.containsKey(attribute) && !named) { check.append(lacks(words)); }
         });
         if ("yes".equals(facts.get("familyFriendly"))) { check.append(lacks(NO_CHILDREN)); }
+        if ("no".equals(facts.get("familyFriendly"))) { check.append(lacks(FOR_CHILDREN)); }
         if (!"pub".equals(facts.get("eatType"))) { check.append(lacks("\\bpub\\b")); }
         if (!"coffee shop".equals(facts.get("eatType"))) { check.append(lacks("coffee")); }
         return check + lacks(REPEATED) + ".*[.!]\\s*$";

@@ -47,6 +47,8 @@ class RestaurantsTest {
             "The Oak is a cheap pub near Little Indian Tower. It is not family friendly. | true",
             "Near the Little Indian Tower, Oak is an adult pub with low prices. | true",
             "The Oak is a cheap pub near Little Indian Tower. It is family friendly. | false",
+            "The Oak is a cheap kid-friendly pub near Little Indian Tower. It is not family friendly. | false",
+            "The Oak is a cheap non-family-friendly pub near Little Indian Tower. | true",
             "The Oak is a pub near Little Indian Tower. It is not family friendly. | false",
             "The Oak is a cheap pub near Little Indian Tower by the river. It is not family friendly. | false",
             "The Oak is a cheap pub near Little Indian Tower. It is not family friendly. It is a cheap pub. | false",
