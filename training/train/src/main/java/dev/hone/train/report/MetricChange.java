@@ -62,6 +62,9 @@ record MetricChange(double first, double last, double noise, boolean held, Durat
     /** Prefixes a noun with "held-out" if the values are from held-out data. */
     String heldOut(String noun) { return (held ? "held-out " : "") + noun; }
 
+    /** A share of training rows says little about new ones, so it is named too. */
+    private String origin(String rows) { return (held ? "held-out " : "training ") + rows; }
+
     /** {@code " fell from 2.31 to 1.42 in 3 min 10 s"}; only a clear change has a direction. */
     String moved() {
         double size = Math.max(Math.abs(first), Math.abs(last));
@@ -83,13 +86,13 @@ record MetricChange(double first, double last, double noise, boolean held, Durat
         long from = Math.round(100 * first);
         long to = Math.round(100 * last);
         String before = isClear() ? (from < to ? "up" : "down") + " from " + from + " %" : from + " % before";
-        return to + " % of " + heldOut(rows) + (from == to ? ", as before" : ", " + before + (isNoise() ? NOISE : ""));
+        return to + " % of " + origin(rows) + (from == to ? ", as before" : ", " + before + (isNoise() ? NOISE : ""));
     }
 
     /** As {@link #share}. A policy that equals its reference favours no answer, so it is compared with chance. */
     String shareOfPairs() {
         if (first != 0) { return share("pairs"); }
-        return Math.round(100 * last) + " % of " + heldOut("pairs")
+        return Math.round(100 * last) + " % of " + origin("pairs")
                 + (Math.abs(last - CHANCE) <= noise ? ", which chance can explain" : ", where chance gives 50 %");
     }
 
