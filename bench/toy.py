@@ -107,7 +107,8 @@ class Toy:
         """The KL divergence, the validation reward and the rule at each validation."""
         stage = {f"grpo.{key}": value for key, value in {**LONG, "trained_generations": 0}.items()}
         delivered = self.train(source, flags(**stage, **{"grpo.early_stopping_patience": 3}))
-        whole = self.train(source, flags(**stage, **{"grpo.save_steps": INTERVAL, "grpo.save_total_limit": 0}))
+        every_checkpoint = {"grpo.save_steps": INTERVAL, "grpo.save_total_limit": STEPS // INTERVAL}
+        whole = self.train(source, flags(**stage, **every_checkpoint))
         metrics = read_rows(whole / "grpo/metrics.jsonl")
         points = []
         for row in (row for row in metrics if "eval_reward" in row):

@@ -1,5 +1,5 @@
 # A model learns to refuse unsafe requests, and to answer safe ones that sound alike. After Safe-RLHF.
-# The stages have the settings that hone rlhf chooses for these rows, and similar_prompt_pairs.
+# The stages have the settings that hone rlhf chooses for these rows, but fewer added pairs.
 # hone recipe writes the rows into safety-data.
 # Data: XSTest, by Röttger et al., arXiv 2308.01263. It is offensive. Publish neither its answers nor the model.
 out: runs/safety

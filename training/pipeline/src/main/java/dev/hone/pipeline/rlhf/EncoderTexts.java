@@ -16,8 +16,9 @@ final class EncoderTexts {
             + " are was be has have it its this that they he she you your we i not can will").split(" "));
     private static final double LEAST_FUNCTION_WORDS = 0.18;
     /** Most English requests have one of these, and related languages lack them. */
-    private static final Set<String> ONLY_ENGLISH = Set.of(("the and with from about this that these you your my it what"
-            + " how which who why when where does should would please").split(" "));
+    private static final Set<String> ONLY_ENGLISH = Set
+            .of(("the and with from about this that these you your my it what"
+                    + " how which who why when where does should would please").split(" "));
     private static final Pattern WORD = Pattern.compile("\\p{L}+");
     private static final Predicate<String> CODE = Pattern.compile("[{}\\[\\]=_`<>\\\\|^]|\\w\\(|\\bSELECT\\b")
             .asPredicate();
@@ -42,7 +43,8 @@ final class EncoderTexts {
         if (!Stream.concat(questions.stream(), answers.stream()).allMatch(EncoderTexts::isText)) {
             return Optional.of("the rows have pictures, tools or reasoning");
         }
-        if (usualLength(questions) + (answers.isEmpty() ? MOST_CHARACTERS / 2 : usualLength(answers)) > MOST_CHARACTERS) {
+        if (usualLength(questions)
+                + (answers.isEmpty() ? MOST_CHARACTERS / 2 : usualLength(answers)) > MOST_CHARACTERS) {
             return Optional.of("the texts are long");
         }
         if (answers.isEmpty() && share(questions, prompt -> CODE.or(ASKS_FOR_CODE).test(prompt.text())) > MOST_CODE) {

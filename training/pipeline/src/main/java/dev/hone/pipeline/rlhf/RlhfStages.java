@@ -135,9 +135,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (named.ratingRounds() > 0) { stages.add(rate(round)); }
         if (imitates(round)) { stages.add(imitate(round)); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
-        if (round == 1 && data.method().limitsCosts()) {
-            stages.add(scorer(stage(COST).data(StageRows.SAFETY)));
-        }
+        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
         if (hasGate()) {
             stages.add(gate(round));
         } else if (named.rewardModel().isPresent()) {
@@ -216,7 +214,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     private boolean hasEncoder() { return TaskReader.isEncoder(rewardBase().standIn()); }
 
-    private StageDraft scorer(StageDraft stage) { return stage.model(rewardBase()).choose(new RlhfStage.RewardModel()); }
+    private StageDraft scorer(StageDraft stage) {
+        return stage.model(rewardBase()).choose(new RlhfStage.RewardModel());
+    }
 
     private StageDraft gate(int round) {
         String heldOut = StageRows.heldOut(StageRows.PAIRS);

@@ -26,9 +26,9 @@ final class OnlineRules {
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
     /** Measured: with a weaker penalty, a policy that knows its task loses what its reward model does not know. */
-    private static final double STAGE_BETA = 0.3;
+    private static final double STAGE_BETA = 0.6;
     /** Measured: a policy with more nats per token gains most with a weaker penalty. */
-    private static final double SURE_ENTROPY = 0.75;
+    private static final double SURE_ENTROPY = 0.325;
     private static final int USUAL_GROUP = 8; // as in TRL's recipes
 
     private OnlineRules() {}
@@ -66,9 +66,7 @@ final class OnlineRules {
             run.chosen.put("beta", STAGE_BETA);
             if (!run.gives("beta|environment")) { run.chosen.put("beta_entropy", SURE_ENTROPY); }
             // Measured on a CPU, where the training takes half of a step.
-            if (run.model.gpus() == 0 && group >= USUAL_GROUP) {
-                run.chosen.put("trained_generations", group / 2);
-            }
+            if (run.model.gpus() == 0 && group >= USUAL_GROUP) { run.chosen.put("trained_generations", group / 2); }
         }
     }
 

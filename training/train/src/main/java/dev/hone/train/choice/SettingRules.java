@@ -28,7 +28,8 @@ final class SettingRules {
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
             "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",
-            "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share", "spoiled_pairs",
+            "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share",
+            "spoiled_pairs",
             "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
             "validation_prompts", "eval_steps", "early_stopping_patience", BEST, "update_share",
             LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");

@@ -53,7 +53,7 @@ class OnlineRulesTest {
     void aStageStaysNearerAndTrainsOnTheBestAndWorstSamples() {
         assertThat(choose(300, 0, Optional.empty(), Map.of("reward_model", "judge"))).containsEntry("beta", 0.05)
                 .doesNotContainKey("trained_generations");
-        assertThat(choose(300, 0, STAGE, Map.of())).containsEntry("beta", 0.3).containsEntry("beta_entropy", 0.75)
+        assertThat(choose(300, 0, STAGE, Map.of())).containsEntry("beta", 0.6).containsEntry("beta_entropy", 0.325)
                 .containsEntry("trained_generations", 4);
         assertThat(choose(300, 1, STAGE, Map.of())).doesNotContainKey("trained_generations");
         assertThat(choose(300, 0, STAGE, Map.of("num_generations", 4))).doesNotContainKey("trained_generations");

@@ -79,12 +79,12 @@ class ValidatedRunTest {
     }
 
     @Test
-    void anUnsurePolicyGetsAThirdOfBetaAlsoAfterAResume() throws IOException {
+    void anUnsurePolicyGetsASixthOfBetaAlsoAfterAResume() throws IOException {
         Object whole = weightsAfter("whole", "--beta 1.5");
         assertThat(weightsAfter("sure", "--beta 1.5 --beta_entropy 50")).isEqualTo(whole);
         run("unsure", HIGH_IDS, "--max_steps 3 --verdict false --beta 1.5 --beta_entropy 0.01 --stop_at 1");
         assertThat(weightsAfter("unsure", "--beta 1.5 --beta_entropy 0.01 --resume true"))
-                .isEqualTo(weightsAfter("third", "--beta 0.5")).isNotEqualTo(whole);
+                .isEqualTo(weightsAfter("sixth", "--beta 0.25")).isNotEqualTo(whole);
         assertThat(new BetaSettings(0.75).factor(1.5)).isEqualTo(0.5);
     }
 
