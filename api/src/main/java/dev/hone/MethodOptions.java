@@ -176,9 +176,9 @@ public final class MethodOptions {
         /** Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false. Default: from
             the column's name and cells. Default: empty. Key: {@code rating_scale}. */
         default B ratingScale(Map<String, ?> value) { return with("rating_scale", new LinkedHashMap<>(value)); }
-        /** Further pairs per training row of a reward model. The loser has a changed detail in its prompt, omits or
-            adds a sentence, or echoes the prompt. A row with such a pair gets none from similar_prompt_pairs. A
-            number between 0 and 4. Default: 0. Key: {@code detail_pairs}. */
+        /** Further pairs per training row of a reward model. The loser has a changed detail in its prompt, omits a
+            sentence, or echoes the prompt. A row with such a pair gets none from similar_prompt_pairs. A number
+            between 0 and 4. Default: 0. Key: {@code detail_pairs}. */
         default B detailPairs(double value) { return with("detail_pairs", value); }
     }
 

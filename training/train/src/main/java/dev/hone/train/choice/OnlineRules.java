@@ -63,8 +63,9 @@ final class OnlineRules {
         }
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
         if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()) {
-            run.chosen.put("beta", STAGE_BETA);
-            if (!run.gives("beta|environment")) { run.chosen.put("beta_entropy", SURE_ENTROPY); }
+            if (!run.gives("beta|environment")) {
+                run.chosen.putAll(Map.of("beta", STAGE_BETA, "beta_entropy", SURE_ENTROPY));
+            }
             // Measured on a CPU, where the training takes half of a step.
             if (run.model.gpus() == 0 && group >= USUAL_GROUP) { run.chosen.put("trained_generations", group / 2); }
         }

@@ -48,8 +48,8 @@ public record LabelledSettings(
                 + " Default: from the column's name and cells.")
         Map<String, String> ratingScale,
         @Setting(value = "0", min = 0, max = 4, doc = "Further pairs per training row of a reward model. The loser has a"
-                + " changed detail in its prompt, omits or adds a sentence, or echoes the prompt. A row with such a pair"
-                + " gets none from similar_prompt_pairs.")
+                + " changed detail in its prompt, omits a sentence, or echoes the prompt. A row with such a pair gets"
+                + " none from similar_prompt_pairs.")
         double detailPairs) {
     private static final String SEPARATOR = "\\n";
 

@@ -17,7 +17,6 @@ import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 record DetailPairs(List<Sample> rows, SimilarPrompts prompts, long seed, boolean echoes) {
     static final String CHANGED = "with a changed prompt";
     static final String OMITTED = "with an omitted sentence";
-    static final String ADDED = "with an added sentence";
     static final String ECHOED = "with an echo of the prompt";
     /** The prompts from which a changed prompt can take its detail. */
     private static final int NEAREST = 8;
@@ -35,11 +34,7 @@ record DetailPairs(List<Sample> rows, SimilarPrompts prompts, long seed, boolean
         Answer best = Answer.of(rows.get(row));
         BiFunction<String, String, Loser> loser = (kind, text) -> new Loser(kind,
                 SpoiledAnswers.rewritten(rows.get(row), best.replaced(text)));
-        List<Answer> similar = turn % 5 == 1
-                ? List.of()
-                : prompts.nearest(row, NEAREST).stream().map(rows::get).map(Answer::of).toList();
-        return added(best, similar, random).map(text -> loser.apply(ADDED, text))
-                .or(() -> omitted(best, random).map(text -> loser.apply(OMITTED, text)))
+        return omitted(best, random).map(text -> loser.apply(OMITTED, text))
                 .or(() -> echoed(best, random).filter(_ -> echoes).map(text -> loser.apply(ECHOED, text)));
     }
 
@@ -71,34 +66,16 @@ record DetailPairs(List<Sample> rows, SimilarPrompts prompts, long seed, boolean
         String text = answer.text().strip();
         Map<String, Long> uses = SimilarPrompts.words(text)
                 .collect(Collectors.groupingBy(word -> word, Collectors.counting()));
-        List<int[]> sentences = laterSentences(text)
+        List<MatchResult> ends = SpoiledAnswers.SENTENCE_END.matcher(text).results().toList();
+        List<int[]> sentences = IntStream.range(0, ends.size())
+                .mapToObj(i -> new int[]{ends.get(i).start(),
+                        i + 1 < ends.size() ? ends.get(i + 1).start() : text.length()})
                 .filter(range -> SimilarPrompts.words(text.substring(range[0], range[1]))
                         .anyMatch(word -> uses.getOrDefault(word, 0L) == 1 && isLong(word) && prompt.contains(word)))
                 .toList();
         if (sentences.isEmpty()) { return Optional.empty(); }
         int[] range = sentences.get(random.nextInt(sentences.size()));
         return Optional.of(text.substring(0, range[0]) + text.substring(range[1]));
-    }
-
-    /** The range of each sentence but the first, with the blanks before it. */
-    private static Stream<int[]> laterSentences(String text) {
-        List<MatchResult> ends = SpoiledAnswers.SENTENCE_END.matcher(text).results().toList();
-        return IntStream.range(0, ends.size()).mapToObj(
-                i -> new int[]{ends.get(i).start(), i + 1 < ends.size() ? ends.get(i + 1).start() : text.length()});
-    }
-
-    /**
-     * The answer, followed by a later sentence of an answer to a similar prompt. It repeats, contradicts or invents a
-     * detail. Without such losers, a policy corrects a wrong claim by adding its opposite.
-     */
-    static Optional<String> added(Answer answer, List<Answer> similar, RandomGenerator random) {
-        List<String> sentences = similar.stream().map(other -> other.text().strip())
-                .flatMap(text -> laterSentences(text).map(range -> text.substring(range[0], range[1])))
-                .filter(sentence -> !sentence.isBlank()).toList();
-        if (sentences.isEmpty()) { return Optional.empty(); }
-        String one = sentences.get(random.nextInt(sentences.size()));
-        String other = sentences.get(random.nextInt(sentences.size()));
-        return Optional.of(answer.text().strip() + (one.length() <= other.length() ? one : other)); // short ones are subtler
     }
 
     private static boolean isLong(String word) { return word.getBytes(StandardCharsets.UTF_8).length >= LEAST_BYTES; }

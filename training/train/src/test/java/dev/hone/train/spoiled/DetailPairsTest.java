@@ -55,17 +55,6 @@ class DetailPairsTest {
     }
 
     @Test
-    void onlyALaterSentenceOfASimilarAnswerIsAdded() {
-        List<Answer> similar = List.of(new Answer("name: Opal", "Opal is a bar. Pets are not welcome. It is small."),
-                new Answer("name: Jade", "Jade is a cafe."));
-        assertThat(losers((answer, random) -> DetailPairs.added(answer, similar, random), "name: Ruby",
-                "Ruby welcomes pets.")).containsExactlyInAnyOrder("Ruby welcomes pets. Pets are not welcome.",
-                        "Ruby welcomes pets. It is small.");
-        assertThat(losers((answer, random) -> DetailPairs.added(answer, similar.subList(1, 2), random), "name: Ruby",
-                "Ruby welcomes pets.")).isEmpty();
-    }
-
-    @Test
     void anEchoReplacesTheFirstWordsUnlessTheAnswerHasItToo() {
         assertThat(losers(DetailPairs::echoed, "Use: dog, ball, run.", "A dog runs after balls."))
                 .containsExactlyInAnyOrder("dog, ball, run after balls.", "Use: dog, ball, run balls.");
