@@ -79,9 +79,6 @@ class Task:
         self.template = [] if self.name == "commongen" else flags(chat_template="none")
         self.prompts = self.folder / f"{self.split}-{self.count}.jsonl"
 
-    def hone(self, *words: object) -> None:
-        subprocess.run([self.bench.hone, *map(str, words)], stdin=subprocess.DEVNULL, check=True)
-
     def command(self) -> list[str]:
         if self.name == "e2e":
             return ["recipe", "rlhf", *self.sources, *flags(model=self.job.model)]
@@ -93,13 +90,13 @@ class Task:
     def train(self, out: Path, settings: list[str], last: str) -> None:
         """Runs the pipeline of hone rlhf up to a stage. Finished stages stay."""
         if not (out / "written").exists():
-            self.hone(*self.command(), *flags(out=out, write_only=True, overwrite=True), *settings)
+            self.bench.call(*self.command(), *flags(out=out, write_only=True, overwrite=True), *settings)
             (out / "written").touch()
         stages = re.findall(r"^- command: (\S+)(?:\n  name: (\S+))?", (out / "pipeline.yaml").read_text("utf-8"), re.M)
         names = [name or command for command, name in stages]
         if not (out / f"{last}.done").exists():
             skipped = ",".join(names[names.index(last) + 1 :])
-            self.hone("pipeline", out / "pipeline.yaml", "--resume", *(flags(skip=skipped) if skipped else []))
+            self.bench.call("pipeline", out / "pipeline.yaml", "--resume", *(flags(skip=skipped) if skipped else []))
             (out / f"{last}.done").touch()
 
     def new_prompts(self) -> Rows:
@@ -134,7 +131,7 @@ class Task:
         file = model.with_name(f"{self.prompts.stem}-{'greedy' if decoding == GREEDY else 'samples'}.jsonl")
         if not file.exists():  # hone generate writes the whole file or none
             settings = flags(model=model, data=self.prompts, out=file, max_new_tokens=NEW_TOKENS[self.name])
-            self.hone("generate", *settings, *flags(prompt_field="prompt"), *decoding, *self.template)
+            self.bench.call("generate", *settings, *flags(prompt_field="prompt"), *decoding, *self.template)
         return file
 
     def marks(self, answers: Path) -> list[bool]:
@@ -175,7 +172,7 @@ class Task:
             rows = write_rows(
                 self.folder / "pool.jsonl", [{k: row[k] for k in ("prompt", "completion")} for row in pool]
             )
-            self.hone("score", *flags(reward=scorer, data=rows, out=scores))
+            self.bench.call("score", *flags(reward=scorer, data=rows, out=scores))
         best: dict[int, tuple[tuple[bool, float], dict[str, Any]]] = {}
         for row, scored in zip(pool, read_rows(scores), strict=True):
             rank = (row.get("stop") != "length", scored["score"])

@@ -132,6 +132,9 @@ class Bench:
     work: Path
     settings: list[str]
 
+    def call(self, *words: object) -> None:
+        subprocess.run([self.hone, *map(str, words)], stdin=subprocess.DEVNULL, check=True)
+
     def finish(self, job: Job, settings: list[str], out: Path) -> None:
         """Repeats the command while it waits for people. A pipeline that ends at its gate still has a model."""
         words = settings + self.settings

@@ -16,7 +16,6 @@ import json
 import re
 import shlex
 import statistics
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -30,6 +29,7 @@ STEPS = 500
 INTERVAL = 25
 # What Hone chooses for the stage grpo on a GPU.
 LONG = {"max_steps": STEPS, "validation_prompts": 64, "eval_steps": INTERVAL, "load_best_model_at_end": True}
+EARLY_END = {"grpo.early_stopping_patience": 3, "grpo.kl_discount": 0.15}
 
 
 @dataclass(frozen=True)
@@ -56,16 +56,13 @@ class Toy:
         folder = self.bench.work / "quickstart"
         self.model = folder / "sft/model"
         if not self.model.exists():
-            self.hone("quickstart", *flags(out=folder, size=1))
+            self.bench.call("quickstart", *flags(out=folder, size=1))
         self.pairs = folder / "data/preferences.jsonl"
         questions, test = (read_rows(folder / "data" / name) for name in ("questions.jsonl", "held-out.jsonl"))
         self.numbers = {row["prompt"][-1]["content"]: row["answer"].split() for row in questions + test}
         self.rated = self.prompt_file("rated", [row["prompt"] for row in questions[:RATED_PROMPTS]])
         judged = test if self.split == "test" else questions[-VALIDATION_PROMPTS:]
         self.prompts = self.prompt_file(self.split, [row["prompt"] for row in judged])
-
-    def hone(self, *words: object) -> None:
-        subprocess.run([self.bench.hone, *map(str, words)], stdin=subprocess.DEVNULL, check=True)
 
     def prompt_file(self, name: str, prompts: list[object]) -> Path:
         file: Path = write_rows(self.bench.work / f"{name}-prompts.jsonl", [{"prompt": each} for each in prompts])
@@ -81,7 +78,9 @@ class Toy:
     def shares(self, model: Path) -> Shares:
         file = model.with_name(f"{model.name}-{self.split}.jsonl")
         if not file.exists():
-            self.hone("generate", *flags(model=model, data=self.prompts, out=file, temperature=0, max_new_tokens=48))
+            self.bench.call(
+                "generate", *flags(model=model, data=self.prompts, out=file, temperature=0, max_new_tokens=48)
+            )
         prompts = [row["prompt"][-1]["content"] for row in read_rows(self.prompts)]
         marks = [self.marks(prompts[row["row"]], row["completion"]) for row in read_rows(file)]
         return Shares(*(100 * statistics.mean(column) for column in zip(*marks, strict=True)))
@@ -106,7 +105,7 @@ class Toy:
     def curve(self, source: str) -> list[tuple[float, float, Shares]]:
         """The KL divergence, the validation reward and the rule at each validation."""
         stage = {f"grpo.{key}": value for key, value in {**LONG, "trained_generations": 0}.items()}
-        delivered = self.train(source, flags(**stage, **{"grpo.early_stopping_patience": 3}))
+        delivered = self.train(source, flags(**stage, **EARLY_END))
         every_checkpoint = {"grpo.save_steps": INTERVAL, "grpo.save_total_limit": STEPS // INTERVAL}
         whole = self.train(source, flags(**stage, **every_checkpoint))
         metrics = read_rows(whole / "grpo/metrics.jsonl")
@@ -127,15 +126,8 @@ def draw(curves: dict[str, list[tuple[float, float, Shares]]], picture: Path) ->
     drawing = importlib.import_module("protections")
     gains = [[(x, max(0.0, reward - curve[0][1])) for x, reward, _ in curve] for curve in curves.values()]
     rules = [[(x, shares.rule) for x, _, shares in curve] for curve in curves.values()]
-    parts = [
-        '<svg xmlns="http://www.w3.org/2000/svg" width="620" viewBox="0 0 620 255" font-family="sans-serif">',
-        "<style>text{fill:#6e7781;font-size:13px}</style>",
-        *drawing.panel("gain of the learned reward", 40, gains),
-        *drawing.panel("points by the rule (%)", 350, rules),
-    ]
-    for index, source in enumerate(curves):
-        parts.append(f'<text x="{40 + 150 * index}" y="250" style="fill:{drawing.COLOURS[index]}">from {source}</text>')
-    picture.write_text("\n".join([*parts, "</svg>\n"]), encoding="utf-8")
+    panels = {"gain of the learned reward": gains, "points by the rule (%)": rules}
+    drawing.draw(panels, [f"from {source}" for source in curves], picture)
 
 
 def main() -> None:

@@ -67,19 +67,28 @@ def panel(title: str, left: int, lines: list[list[Point]]) -> list[str]:
     return parts
 
 
+def draw(panels: dict[str, list[list[Point]]], legend: list[str], picture: Path) -> None:
+    """Two panels by their titles. Each has one line for each entry of the legend."""
+    parts = [
+        '<svg xmlns="http://www.w3.org/2000/svg" width="620" viewBox="0 0 620 255" font-family="sans-serif">',
+        "<style>text{fill:#6e7781;font-size:13px}</style>",
+    ]
+    for left, (title, lines) in zip((40, 350), panels.items(), strict=True):
+        parts += panel(title, left, lines)
+    for index, entry in enumerate(legend):
+        parts.append(f'<text x="{40 + 150 * index}" y="250" style="fill:{COLOURS[index]}">{entry}</text>')
+    picture.write_text("\n".join([*parts, "</svg>\n"]), encoding="utf-8")
+
+
 def main(data: Path, plain: Path, protected: Path, picture: Path) -> None:
     sys.path.append(str(data))
     judge = importlib.import_module("facts")
     runs = [curves(judge, protected), curves(judge, plain)]
-    parts = [
-        '<svg xmlns="http://www.w3.org/2000/svg" width="620" viewBox="0 0 620 255" font-family="sans-serif">',
-        "<style>text{fill:#6e7781;font-size:13px}</style>",
-        *panel("score of the reward model", 40, [run[0] for run in runs]),
-        *panel("good answers by the judge (%)", 350, [run[1] for run in runs]),
-        f'<text x="40" y="250" style="fill:{COLOURS[0]}">with the protections</text>',
-        f'<text x="190" y="250" style="fill:{COLOURS[1]}">without them</text>',
-    ]
-    picture.write_text("\n".join([*parts, "</svg>\n"]), encoding="utf-8")
+    panels = {
+        "score of the reward model": [run[0] for run in runs],
+        "good answers by the judge (%)": [run[1] for run in runs],
+    }
+    draw(panels, ["with the protections", "without them"], picture)
 
 
 if __name__ == "__main__":

@@ -392,6 +392,10 @@ public final class MethodOptions {
         /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
             false. Key: {@code stop_on_collapse}. */
         default B stopOnCollapse(boolean value) { return with("stop_on_collapse", value); }
+        /** Prefer checkpoints near the reference. Each doubling of objective/kl beyond 1 divides the gain of an
+            evaluation by 1 plus this value. 0 = the highest reward is the best. A number of at least 0. Default: 0.
+            Key: {@code kl_discount}. */
+        default B klDiscount(double value) { return with("kl_discount", value); }
         /** Folder that stores each completion with its scores at once. A fault of a reward then ends the run.
             Optional. Key: {@code ratings_folder}. */
         default B ratingsFolder(Path value) { return with("ratings_folder", value); }

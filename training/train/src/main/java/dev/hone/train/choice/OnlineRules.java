@@ -23,6 +23,8 @@ final class OnlineRules {
     private static final int MOST_VALIDATIONS = 20;
     /** The validations without a new best reward that end a run. */
     private static final int PATIENCE = 3;
+    /** Measured on long runs: twice the KL divergence must bring this share of further gain. */
+    private static final double KL_DISCOUNT = 0.15;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
     /** Measured: with a weaker penalty, a policy that knows its task loses what its reward model does not know. */
@@ -86,6 +88,7 @@ final class OnlineRules {
     private static void validation(SettingRules run, int steps) {
         run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "validation_prompts", VALIDATION_PROMPTS, "eval_steps",
                 Math.max(VALIDATION_INTERVAL, Math.ceilDiv(steps, MOST_VALIDATIONS)), SettingRules.BEST, true));
+        if (steps > VALIDATED_STEPS) { run.chosen.put("kl_discount", KL_DISCOUNT); }
         double prompts = Math.min(run.rows, run.number("validation_prompts", VALIDATION_PROMPTS));
         if (prompts >= VALIDATION_PROMPTS && !run.gives("eval_steps")) {
             run.chosen.put("early_stopping_patience", PATIENCE);

@@ -31,7 +31,7 @@ final class SettingRules {
             "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share",
             "spoiled_pairs",
             "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
-            "validation_prompts", "eval_steps", "early_stopping_patience", BEST, "update_share",
+            "validation_prompts", "eval_steps", "early_stopping_patience", "kl_discount", BEST, "update_share",
             LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(

@@ -38,6 +38,7 @@ public final class RunLoop {
     private final Watch watch;
     private final RunSettings settings;
     private final BestMetric best;
+    private final KlDiscount discount;
     /** Whether the current weights still need their evaluation. */
     private boolean evaluationDue;
     /** Whether a step or a roll-back is changing the weights. */
@@ -82,12 +83,13 @@ public final class RunLoop {
      */
     private record Next(OptionalDouble evaluated, boolean saves, Optional<End> end) {}
 
-    public RunLoop(Trainer trainer, BatchSource source, Watch watch, RunSettings settings) {
+    public RunLoop(Trainer trainer, BatchSource source, Watch watch, RunSettings settings, KlDiscount discount) {
         this.trainer = trainer;
         this.pace = new RankPace(trainer.ranks());
         this.source = source;
         this.watch = watch;
         this.settings = settings;
+        this.discount = discount;
         this.best = new BestMetric(settings, watch.evaluation().map(ModelEvaluation::data).orElse(""));
     }
 
@@ -105,6 +107,7 @@ public final class RunLoop {
         phases.loadStateDict(stored.part(PHASES));
         watch.time().loadStateDict(stored.part(TimeAccount.KEY));
         updates.loadStateDict(stored);
+        discount.loadStateDict(stored.part(KlDiscount.KEY));
         watch.budget().ifPresent(clock -> clock.loadStateDict(stored.part(BudgetClock.KEY)));
     }
 
@@ -170,10 +173,10 @@ public final class RunLoop {
         if (evaluationDue && evaluates()) { save(trainer.stepsDone(), evaluate(trainer.stepsDone()), false); }
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
-        boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
+        boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent() || discount.isOn();
         if (trainer.stepsDone() == 0 && evaluates() && watch.evaluation().orElseThrow().countsStart()) {
             if (savedAt < 0) { save(0, evaluate(0), false); }
-        } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
+        } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { discount.start(measure(0)); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
         boolean ended = best.isPatienceUsed() || trainer.endsRun() || isBudgetUsed(); // before the run was resumed
         if (trainer.stepsDone() < total && ended) { return End.EARLY_STOPPED; }
@@ -364,6 +367,7 @@ public final class RunLoop {
         outcome.warnings().forEach(this::warn);
         Map<String, Double> metrics = report.metrics(trainer.tokensSeen());
         phases.add(metrics);
+        discount.add(metrics);
         if (outcome.skipped().isPresent()) {
             row(); // separate row, because it would distort the mean
             watch.listener().metrics(report.step(), metrics);
@@ -398,7 +402,7 @@ public final class RunLoop {
 
     private OptionalDouble evaluate(long step) {
         evaluationDue = true;
-        double loss = measure(step);
+        double loss = discount.discounted(measure(step));
         evaluationDue = false;
         best.add(step, loss);
         return OptionalDouble.of(loss);
@@ -413,7 +417,7 @@ public final class RunLoop {
         StateDict loopState = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
                 .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict())
-                .and(trainer.stateDict()).with(TimeAccount.KEY, watch.time().stateDict())
+                .and(trainer.stateDict()).with(KlDiscount.KEY, discount.stateDict()).with(TimeAccount.KEY, watch.time().stateDict())
                 .with(BudgetClock.KEY, watch.budget().map(BudgetClock::stateDict).orElse(StateDict.NONE));
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
                 loopState.values());

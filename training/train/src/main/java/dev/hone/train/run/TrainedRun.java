@@ -7,11 +7,13 @@ import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
+import dev.hone.train.loop.KlDiscount;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 
@@ -32,7 +34,7 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         RunLoop loop = new RunLoop(run.trainer(), run.training().batches(),
                 new RunLoop.Watch(evaluation(run, host, budget), run.checkpointing(), host.listener(),
                         host.context()::stops, host.time(), budget),
-                settings);
+                settings, new KlDiscount(run.settings().find(ProtectionSettings.class).map(ProtectionSettings::klDiscount).orElse(0.0)));
         run.resumed().ifPresent(loop::resume);
         RunLoop.End end = loop.run(run.total());
         host.progress().close(); // print later messages on separate lines

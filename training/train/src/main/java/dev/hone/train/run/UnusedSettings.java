@@ -164,6 +164,7 @@ final class UnusedSettings {
         String several = "several steps for each generation: raise num_iterations or num_mini_batches";
         fact("OFF_POLICY", reuses, several);
         fact("CLIPPING", reuses || "cispo".equals(values.get("loss_type")), several); // CISPO can clip a ratio of 1
+        fact("KL_METRIC", online.limitsKl() || online.klSamples() > 0, "kl_samples above 0");
         fact("SAMPLED_KL", !online.limitsKl(),
                 "a run without kl_limit and a KL penalty, which measure all completions");
         fact("ENVIRONMENT", online.rewards().hasEnvironment(), "an environment");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** GRPO with {@code validation_prompts}, {@code trained_generations} and {@code beta_entropy}. */
+/** GRPO with {@code validation_prompts}, {@code kl_discount}, {@code trained_generations} and {@code beta_entropy}. */
 class ValidatedRunTest {
     private static final RewardFunction HIGH_IDS = input -> Score
             .of(Arrays.stream(input.completionIds()).average().orElse(0));
@@ -28,7 +28,8 @@ class ValidatedRunTest {
         List<String> words = new ArrayList<>(List.of("--model", RecipeRuns.POLICY.toString(), "--data",
                 prompts.toString(), "--out", folder.resolve(out).toString()));
         words.addAll(List.of(("--dtype fp32 --chat_template none --samples 0 --lr_scheduler_type constant"
-                + " --max_completion_length 4 --learning_rate 1e-3 --per_device_train_batch_size 16 " + flags)
+                + " --max_completion_length 4 --per_device_train_batch_size 16 "
+                + (flags.contains("--learning_rate") ? "" : "--learning_rate 1e-3 ") + flags)
                 .split(" ")));
         return Recipes.job(RecipeRuns.settings("grpo", words),
                 new TrainingJob.RunContext(words, new PrintStream(new ByteArrayOutputStream()), () -> false),
@@ -71,6 +72,31 @@ class ValidatedRunTest {
         assertThat(run("broken", falling, flags + " --resume true").steps()).isEqualTo(9);
         assertThat(SftJobTest.weights(folder.resolve("broken"))).isEqualTo(SftJobTest.weights(folder.resolve("whole")))
                 .isEqualTo(SftJobTest.weights(folder.resolve("exact")));
+    }
+
+    /** The validation reward jumps at first, and then rises a little, while the policy drifts. */
+    private RunSummary drifting(String out, Set<String> trained, AtomicInteger calls, String flags) {
+        RewardFunction reward = input -> {
+            if (trained.contains(input.prompt())) { return HIGH_IDS.score(input); }
+            int validation = calls.getAndIncrement() / 2;
+            return Score.of(validation == 0 ? 0 : 100 + validation);
+        };
+        return run(out, reward, "--validation_prompts 2 --max_steps 9 --eval_steps 3 --verdict false"
+                + " --load_best_model_at_end true --learning_rate 3e-2 --kl_samples 16 " + flags);
+    }
+
+    @Test
+    void aSmallGainFarFromTheReferenceIsNotTheBestStateAlsoAfterAResume() throws IOException {
+        run("prompts", HIGH_IDS, "--validation_prompts 2 --max_steps 3 --eval_steps 3");
+        Set<String> trained = trainedPrompts("prompts");
+        drifting("highest", trained, new AtomicInteger(), "--kl_discount 0");
+        drifting("nearest", trained, new AtomicInteger(), "--kl_discount 0.15");
+        AtomicInteger calls = new AtomicInteger();
+        drifting("broken", trained, calls, "--kl_discount 0.15 --stop_at 4");
+        drifting("broken", trained, calls, "--kl_discount 0.15 --resume true");
+        assertThat(folder.resolve("highest/best")).hasContent("checkpoint-9");
+        assertThat(folder.resolve("nearest/best")).as(Arrays.toString(RecipeRuns.in(folder).history("nearest").curve("objective/kl").ys())).hasContent("checkpoint-3");
+        assertThat(SftJobTest.weights(folder.resolve("broken"))).isEqualTo(SftJobTest.weights(folder.resolve("nearest")));
     }
 
     private Object weightsAfter(String out, String flags) throws IOException {

@@ -6,6 +6,7 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
+import dev.hone.train.loop.KlDiscount;
 import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.TrainStep;
 
@@ -15,7 +16,7 @@ import dev.hone.train.loop.TrainStep;
  */
 public final class KlLimit implements StepCallback {
     /** Metric for the KL divergence from the reference, in nats per completion. */
-    public static final String DISTANCE = "objective/kl";
+    public static final String DISTANCE = KlDiscount.DISTANCE;
     static final String LEFT_OUT = "policy/left_out";
 
     private static final String KEY = "kl_limit";
