@@ -129,9 +129,8 @@ class Task:
 
     def answers(self, model: Path, decoding: list[str]) -> Path:
         file = model.with_name(f"{self.prompts.stem}-{'greedy' if decoding == GREEDY else 'samples'}.jsonl")
-        if not file.exists():  # hone generate writes the whole file or none
-            settings = flags(model=model, data=self.prompts, out=file, max_new_tokens=NEW_TOKENS[self.name])
-            self.bench.call("generate", *settings, *flags(prompt_field="prompt"), *decoding, *self.template)
+        settings = flags(model=model, data=self.prompts, max_new_tokens=NEW_TOKENS[self.name], prompt_field="prompt")
+        self.bench.write(file, "generate", *settings, *decoding, *self.template)
         return file
 
     def marks(self, answers: Path) -> list[bool]:
@@ -168,11 +167,8 @@ class Task:
         sft = self.folder / "base/sft/model"
         pool = read_rows(self.answers(sft, GREEDY)) + read_rows(self.answers(sft, SAMPLES))
         scores = scorer.with_name(f"{self.prompts.stem}-scores.jsonl")
-        if not scores.exists():
-            rows = write_rows(
-                self.folder / "pool.jsonl", [{k: row[k] for k in ("prompt", "completion")} for row in pool]
-            )
-            self.bench.call("score", *flags(reward=scorer, data=rows, out=scores))
+        rows = write_rows(self.folder / "pool.jsonl", [{k: row[k] for k in ("prompt", "completion")} for row in pool])
+        self.bench.write(scores, "score", *flags(reward=scorer, data=rows))
         best: dict[int, tuple[tuple[bool, float], dict[str, Any]]] = {}
         for row, scored in zip(pool, read_rows(scores), strict=True):
             rank = (row.get("stop") != "length", scored["score"])

@@ -135,6 +135,14 @@ class Bench:
     def call(self, *words: object) -> None:
         subprocess.run([self.hone, *map(str, words)], stdin=subprocess.DEVNULL, check=True)
 
+    def write(self, file: Path, *words: object) -> Path:
+        """Runs a command unless its file exists. A stopped command leaves some rows, so it writes to another name."""
+        if not file.exists():
+            partial = file.with_name(f"partial-{file.name}")
+            self.call(*words, *flags(out=partial))
+            partial.rename(file)
+        return file
+
     def finish(self, job: Job, settings: list[str], out: Path) -> None:
         """Repeats the command while it waits for people. A pipeline that ends at its gate still has a model."""
         words = settings + self.settings
@@ -150,11 +158,9 @@ class Bench:
     def own_pairs(self, job: Job) -> Path:
         """Two samples for each prompt of commongen, in the order of its rule."""
         answers, pairs = self.work / "commongen-samples.jsonl", self.work / "commongen-own-pairs.jsonl"
-        if not answers.exists():
-            prompts = chat_prompts(self.data / "commongen/prompts-train.jsonl", PROMPTS, self.work)
-            settings = flags(model=job.model, data=prompts, out=answers, num_return_sequences=2)
-            settings += flags(max_new_tokens=NEW_TOKENS[job.data_set]) + DECODINGS["sampled"]
-            subprocess.run([self.hone, "generate", *settings], check=True)
+        prompts = chat_prompts(self.data / "commongen/prompts-train.jsonl", PROMPTS, self.work)
+        settings = flags(model=job.model, data=prompts, num_return_sequences=2, max_new_tokens=NEW_TOKENS[job.data_set])
+        self.write(answers, "generate", *settings, *DECODINGS["sampled"])
         samples, rows = read_rows(answers), []
         for both in zip(samples[::2], samples[1::2], strict=True):
             low, high = sorted((commongen.score(row["prompt"], row["completion"]), row["completion"]) for row in both)
@@ -193,9 +199,8 @@ class Bench:
 
     def judge(self, name: str, job: Job, title: str, model: object, prompts: Path, decoding: str) -> None:
         answers = self.work / f"{self.stem(name, job, title)}-{prompts.stem}-{decoding}.jsonl"
-        if not answers.exists():  # hone generate writes the whole file or none
-            settings = flags(model=model, data=prompts, out=answers, max_new_tokens=NEW_TOKENS[job.data_set])
-            subprocess.run([self.hone, "generate", *settings, *DECODINGS[decoding], *template(job)], check=True)
+        settings = flags(model=model, data=prompts, max_new_tokens=NEW_TOKENS[job.data_set])
+        self.write(answers, "generate", *settings, *DECODINGS[decoding], *template(job))
         scores = subprocess.run([*judge_command(job), prompts, answers], check=True, capture_output=True, text=True)
         lines = "<br>".join(scores.stdout.splitlines())
         print(f"| {name} | {title} | {prompts.stem} | {decoding} | {lines} |", flush=True)

@@ -77,10 +77,7 @@ class Toy:
 
     def shares(self, model: Path) -> Shares:
         file = model.with_name(f"{model.name}-{self.split}.jsonl")
-        if not file.exists():
-            self.bench.call(
-                "generate", *flags(model=model, data=self.prompts, out=file, temperature=0, max_new_tokens=48)
-            )
+        self.bench.write(file, "generate", *flags(model=model, data=self.prompts, temperature=0, max_new_tokens=48))
         prompts = [row["prompt"][-1]["content"] for row in read_rows(self.prompts)]
         marks = [self.marks(prompts[row["row"]], row["completion"]) for row in read_rows(file)]
         return Shares(*(100 * statistics.mean(column) for column in zip(*marks, strict=True)))

@@ -147,7 +147,8 @@ public final class Gate implements Stage {
         return quality.accuracy() >= least
                 ? Notice.info("passed: the required accuracy is " + limit)
                 : Notice.warning("result", "the reward model has " + accuracy(quality) + ", which may be below "
-                        + limit + ". The training continues, and the comparison decides");
+                        + limit + ". The training continues, and the comparison decides."
+                        + " More ratings or another reward_base can help");
     }
 
     private static String accuracy(RewardQuality quality) {

@@ -24,7 +24,8 @@ class GateTest {
 
     @Test
     void withARaterADoubtIsAWarning() {
-        assertThat(decide(21, 38, WITH_RATER).line()).contains("warning", "55.3 %", "the comparison decides");
+        assertThat(decide(21, 38, WITH_RATER).line()).contains("warning", "55.3 %", "the comparison decides",
+                "More ratings");
         assertThat(decide(30, 38, WITH_RATER).line()).startsWith("passed");
     }
 
