@@ -242,6 +242,13 @@ class RlhfFileTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"--penalise_copies", "--grpo.penalise_copies"})
+    void theComparisonPenalisesCopiesLikeTheTraining(String flag) throws IOException {
+        assertThat(plan(pairs(), flag, "true").stages().getLast().config().toMap())
+                .containsEntry("penalise_copies", true);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"--ptx_coef", "--grpo.ptx_batch_size", "--ptx-coef"})
     void aPtxSettingMakesThePolicyImitateThePreferredAnswers(String flag) throws IOException {
         assertThat(plan(pairs(), flag, "2").stages().get(3).config().toMap()).containsEntry("ptx_data",

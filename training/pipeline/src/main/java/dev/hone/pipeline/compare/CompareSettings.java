@@ -9,6 +9,7 @@ import dev.hone.hub.Hub;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.data.AnswerRange;
 import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.RewardSettings;
 
@@ -30,6 +31,9 @@ record CompareSettings(
         @Setting(value = "4", min = 0, doc = "Penalty for answers unlike the reward model's training data, in standard"
                 + " deviations of the reward.")
         double outlierPenalty,
+        @Setting(value = "false", doc = "Apply outlier_penalty to copies of the prompt even if the preferred answers"
+                + " often are copies.")
+        boolean penaliseCopies,
         @Setting(names = Setting.Names.MODEL, doc = "Cost model. An answer with a cost above 0 is harmful.")
         Optional<Path> costModel,
         @Setting(names = Setting.Names.DATASET, doc = "Files with preferred answers to the prompts.")
@@ -60,6 +64,12 @@ record CompareSettings(
 
     double seconds() {
         return maxTime.map(time -> Deadline.duration(time).toMillis() / 1e3).orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /** The answers that pay no {@code outlier_penalty}; empty if the reward model does not store them. */
+    Optional<AnswerRange> usualAnswers() {
+        return rewardModel.flatMap(AnswerRange::read)
+                .map(range -> penaliseCopies ? range.withPenaltyForCopies() : range);
     }
 
     Path ratings() { return RatingFolder.ofStage(out); }

@@ -16,7 +16,6 @@ import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.data.AnswerRange;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.run.TrainingJob;
@@ -49,7 +48,7 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
     }
 
     Optional<List<Ranking>> rank(List<Rater.Group> groups, Set<RewardInput> harmful) {
-        Optional<OutlierPenalty> penalty = settings.rewardModel().flatMap(AnswerRange::read).map(OutlierPenalty::new);
+        Optional<OutlierPenalty> penalty = settings.usualAnswers().map(OutlierPenalty::new);
         return scores(settings.rewards(), given, groups).map(rewards -> {
             double factor = settings.outlierPenalty() * deviation(groups, rewards);
             penalty.ifPresent(each -> rewards.replaceAll((answer, reward) -> reward

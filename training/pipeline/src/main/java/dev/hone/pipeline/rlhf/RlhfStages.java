@@ -267,6 +267,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                     .ifPresent(model -> stage.rewardModel(model).set("best_of", 6));
         }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
+        stage.copy(List.of("penalise_copies"), policy);
         costModel().ifPresent(stage::costModel);
         if (!data.plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
         stage.rows("preferences", StageRows.PAIRS).rows("preferences", StageRows.EARLIER);

@@ -417,7 +417,8 @@ public final class RunLoop {
         StateDict loopState = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
                 .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict())
-                .and(trainer.stateDict()).with(KlDiscount.KEY, discount.stateDict()).with(TimeAccount.KEY, watch.time().stateDict())
+                .and(trainer.stateDict()).with(KlDiscount.KEY, discount.stateDict())
+                .with(TimeAccount.KEY, watch.time().stateDict())
                 .with(BudgetClock.KEY, watch.budget().map(BudgetClock::stateDict).orElse(StateDict.NONE));
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
                 loopState.values());

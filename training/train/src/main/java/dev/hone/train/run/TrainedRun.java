@@ -34,7 +34,8 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         RunLoop loop = new RunLoop(run.trainer(), run.training().batches(),
                 new RunLoop.Watch(evaluation(run, host, budget), run.checkpointing(), host.listener(),
                         host.context()::stops, host.time(), budget),
-                settings, new KlDiscount(run.settings().find(ProtectionSettings.class).map(ProtectionSettings::klDiscount).orElse(0.0)));
+                settings, new KlDiscount(
+                        run.settings().find(ProtectionSettings.class).map(ProtectionSettings::klDiscount).orElse(0.0)));
         run.resumed().ifPresent(loop::resume);
         RunLoop.End end = loop.run(run.total());
         host.progress().close(); // print later messages on separate lines

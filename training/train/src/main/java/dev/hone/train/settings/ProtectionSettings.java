@@ -18,9 +18,10 @@ public record ProtectionSettings(
         @Setting(value = "false", freeOnResume = true, doc = "End the run when its completions collapse, and save the"
                 + " last healthy weights as the model.")
         boolean stopOnCollapse,
-        @Setting(value = "0", min = 0, needs = {"EVALUATION", "KL_METRIC"}, doc = "Prefer checkpoints near the"
-                + " reference. Each doubling of objective/kl beyond 1 divides the gain of an evaluation by 1 plus this"
-                + " value. 0 = the highest reward is the best.")
+        @Setting(value = "0", min = 0, needs = {
+                "EVALUATION", "KL_METRIC"}, doc = "Prefer checkpoints near the"
+                        + " reference. Each doubling of objective/kl beyond 1 divides the gain of an evaluation by 1 plus this"
+                        + " value. 0 = the highest reward is the best.")
         double klDiscount,
         @Setting(freeOnResume = true, doc = "Folder that stores each completion with its scores at once. A fault of a"
                 + " reward then ends the run.")

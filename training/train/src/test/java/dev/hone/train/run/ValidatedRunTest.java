@@ -95,8 +95,11 @@ class ValidatedRunTest {
         drifting("broken", trained, calls, "--kl_discount 0.15 --stop_at 4");
         drifting("broken", trained, calls, "--kl_discount 0.15 --resume true");
         assertThat(folder.resolve("highest/best")).hasContent("checkpoint-9");
-        assertThat(folder.resolve("nearest/best")).as(Arrays.toString(RecipeRuns.in(folder).history("nearest").curve("objective/kl").ys())).hasContent("checkpoint-3");
-        assertThat(SftJobTest.weights(folder.resolve("broken"))).isEqualTo(SftJobTest.weights(folder.resolve("nearest")));
+        assertThat(folder.resolve("nearest/best"))
+                .as(Arrays.toString(RecipeRuns.in(folder).history("nearest").curve("objective/kl").ys()))
+                .hasContent("checkpoint-3");
+        assertThat(SftJobTest.weights(folder.resolve("broken")))
+                .isEqualTo(SftJobTest.weights(folder.resolve("nearest")));
     }
 
     private Object weightsAfter(String out, String flags) throws IOException {
