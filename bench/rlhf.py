@@ -135,13 +135,12 @@ class Bench:
     def call(self, *words: object) -> None:
         subprocess.run([self.hone, *map(str, words)], stdin=subprocess.DEVNULL, check=True)
 
-    def write(self, file: Path, *words: object) -> Path:
+    def write(self, file: Path, *words: object) -> None:
         """Runs a command unless its file exists. A stopped command leaves some rows, so it writes to another name."""
         if not file.exists():
             partial = file.with_name(f"partial-{file.name}")
             self.call(*words, *flags(out=partial))
             partial.rename(file)
-        return file
 
     def finish(self, job: Job, settings: list[str], out: Path) -> None:
         """Repeats the command while it waits for people. A pipeline that ends at its gate still has a model."""
