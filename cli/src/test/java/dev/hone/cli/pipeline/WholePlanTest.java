@@ -86,6 +86,16 @@ class WholePlanTest {
     }
 
     @Test
+    void theComparisonExpectsAnswersAsLongAsThoseOfSft() throws IOException {
+        List<String> times = new ArrayList<>();
+        for (int limit : List.of(128, 2048)) {
+            Cli plan = plan(B7, "--device a100-40 --devices 16 --max_completion_length " + limit);
+            times.add(find("whole pipeline takes .*compare (\\d+ \\w+)", plan.out()).orElseThrow());
+        }
+        assertThat(times.getLast()).isEqualTo(times.getFirst());
+    }
+
+    @Test
     void thePlanWarnsIfSamplingForTheRaterExceedsTheBudget() throws IOException {
         Path model = B7.write(folder);
         Path pairs = TinyRlhf.in(folder).pairs();

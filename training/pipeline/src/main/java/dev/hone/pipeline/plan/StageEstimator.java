@@ -88,9 +88,13 @@ public final class StageEstimator {
         return files.isEmpty() ? config : config.with(files);
     }
 
-    private Inference shortened(Inference work) {
-        int tokens = samples.isEmpty() ? work.newTokens() : Math.min(work.newTokens(), unwritten.answerTokens());
-        return new Inference(work.model(), work.rows(), work.tokens(), tokens, work.format());
+    /** The same work with answers of the expected length. A stage's scorers read the answers that it generates. */
+    private Stream<Inference> shortened(List<Inference> works) {
+        int limit = works.stream().mapToInt(Inference::newTokens).max().orElse(0);
+        int answer = (int) Math.min(limit, Math.ceil(answerTokens.orElse(limit)));
+        return works.stream().map(work -> new Inference(work.model(), work.rows(),
+                work.newTokens() > 0 ? work.tokens() : Math.max(1, work.tokens() - limit + answer),
+                Math.min(work.newTokens(), answer), work.format()));
     }
 
     /**
@@ -137,7 +141,7 @@ public final class StageEstimator {
     private void addInferences(PipelineStage stage, List<Inference> inferences) {
         double share = budget.share(stage).values().stream()
                 .mapToDouble(time -> Deadline.duration(time.toString()).toSeconds()).min().orElse(Double.MAX_VALUE);
-        OptionalDouble seconds = time(() -> Math.min(share, inferences.stream().map(this::shortened).mapToDouble(
+        OptionalDouble seconds = time(() -> Math.min(share, shortened(inferences).mapToDouble(
                 each -> RunEstimate.fileSeconds(each.model()) + each.seconds(site.hardware(each.model(), 1))).sum()));
         inferences.stream().map(each -> MemoryNeed.of(each, site.hardware(each.model(), 1)))
                 .max(Comparator.comparingDouble(MemoryNeed::least))

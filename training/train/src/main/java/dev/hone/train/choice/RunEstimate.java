@@ -28,6 +28,7 @@ import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.ScoreSettings;
+import dev.hone.train.settings.TrainMode;
 import dev.hone.train.verdict.CheckBudget;
 
 /** The rows, steps, memory and time of a whole run, from its data and its {@link Forecast}. It reads no weights. */
@@ -44,8 +45,6 @@ public final class RunEstimate {
     /** The usual tokens of a rehearsed prompt with its answer. */
     private static final int REHEARSED_TOKENS = 40;
     private static final int REHEARSED_PROMPTS = RehearsalSettings.builtInPrompts().size();
-    /** The work of training on a token, in forward passes. */
-    private static final int TRAINING_PASSES = 3;
     /** The assumed steps of an epoch of unread data. */
     private static final int UNREAD_STEPS = 10;
 
@@ -216,7 +215,8 @@ public final class RunEstimate {
         double imitated = steps
                 * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
                         .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
-        double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
+        int passes = job.adapter().trainMode() == TrainMode.FULL ? 3 : 2; // frozen weights get no gradient
+        double tokens = passes * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
                 + Math.min(REHEARSED_PROMPTS, rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
         ForecastSpeed speed = hardware.speed().get();
         return tokens * 2 * longest.base().worked() / (speed.products() * speed.efficiency() * hardware.devices());

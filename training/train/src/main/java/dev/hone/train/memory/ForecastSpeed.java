@@ -19,7 +19,7 @@ import dev.hone.train.settings.ModelSettings;
  */
 public record ForecastSpeed(double products, double efficiency, double reading, String source) {
     /** Efficiency of a CPU. The remaining time is spent on narrow products, attention and elementwise ops. */
-    private static final double REACHED = 0.6;
+    private static final double REACHED = 0.7;
     private static final double REACHED_BY_GPU = 0.4;
     private static final Duration TIME = Duration.ofMillis(300);
 

@@ -45,6 +45,13 @@ public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Sou
         REMOTE
     }
 
+    /** Whether the settings leave no reason for the policy to read its completions again before it trains on them. */
+    boolean keepsSampledLogProbs() {
+        return rollouts.steps() == 1 && gradient
+                .filter(each -> each.critic().isEmpty() && each.kl().isEmpty() && each.onPolicyReason().isEmpty())
+                .isPresent();
+    }
+
     static OnlinePlan of(JobSettings settings, MethodKind kind, RolloutSettings chosen, ProgramInputs program) {
         RewardPlan rewards = RewardPlan.of(settings, program);
         Optional<PolicyGradientPlan> gradient = kind == MethodKind.POLICY_GRADIENT

@@ -124,6 +124,7 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
 
     /** The share of this number of completions that a model reads. */
     public double readShare(PlannedModel model, int completions) {
+        if (model.use() == Use.POLICY && online.filter(OnlinePlan::keepsSampledLogProbs).isPresent()) { return 0; }
         return model.use() != Use.REFERENCE || referenceReadsAll()
                 ? 1
                 : Math.min(1, online.orElseThrow().klSamples() / (double) completions);

@@ -9,6 +9,7 @@ import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.memory.Inference;
 import dev.hone.train.memory.MemoryNeed;
+import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,23 @@ class RunEstimateTest {
         RunEstimate upper = estimate("reward", 12, "--train_mode", "lora", "--lora_layers_to_transform", "1");
         assertThat(upper.time().training() / all.time().training()).isBetween(0.5, 0.8);
         assertThat(upper.memory().total()).isLessThan(all.memory().total());
+    }
+
+    @Test
+    void rehearsalCostsLessWithFrozenWeights() {
+        ToDoubleFunction<String> rehearsal = mode -> estimate("sft", 12, "--train_mode", mode, "--rehearsal_rows", "40")
+                .time().training() - estimate("sft", 12, "--train_mode", mode).time().training();
+        assertThat(rehearsal.applyAsDouble("lora") / rehearsal.applyAsDouble("full")).isBetween(0.6, 0.8);
+    }
+
+    @Test
+    void aPolicyReadsItsCompletionsOnlyForSeveralIterations() {
+        ToDoubleFunction<String> read = iterations -> {
+            RunPlan plan = estimate("grpo", 0, "--reward", "length(target=5)", "--num_iterations", iterations).plan();
+            return plan.readShare(plan.model(Use.POLICY).orElseThrow(), 8);
+        };
+        assertThat(read.applyAsDouble("1")).isZero();
+        assertThat(read.applyAsDouble("2")).isOne();
     }
 
     @Test
