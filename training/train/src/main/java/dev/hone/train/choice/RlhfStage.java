@@ -42,17 +42,18 @@ public sealed interface RlhfStage {
         boolean checked = given.containsKey("eval_data") && !Boolean.FALSE.equals(given.get("verdict"));
         // The verdict measures the initial model. Only a policy's evaluation can reuse that measurement.
         if (!(this instanceof Policy) && checked) { values.put("eval_on_start", false); }
+        boolean savesEvaluations = onCpu && checked && given.keySet().stream()
+                .noneMatch(key -> key.matches("eval_(steps|on_start|questions)|.*best_model.*|early_stopping.*"));
         // An evaluation reads all held-out rows, but the verdict reads only as many as the time allows.
-        if (onCpu && checked && given.containsKey(TimeBudget.KEY) && given.keySet().stream()
-                .noneMatch(key -> key.matches("eval_(steps|on_start|questions)|.*best_model.*|early_stopping.*"))) {
-            values.put("eval_strategy", "no");
-        }
+        if (savesEvaluations && given.containsKey(TimeBudget.KEY)) { values.put("eval_strategy", "no"); }
         switch (this) {
             case Sft(int rows) -> {
                 values.put("task_kind", "examples");
                 // The last stage learns from the variety of its samples, which more epochs reduce.
                 int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);
                 if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }
+                // In the first epoch, the training loss is also a loss on new rows.
+                if (savesEvaluations && epochs == 1 && !sized) { values.put("eval_strategy", "no"); }
             }
             case RewardModel _ -> values.put("skip_long_rows", true);
             case Policy policy -> {

@@ -189,6 +189,17 @@ class TrainingChoiceTest {
     }
 
     @Test
+    void oneEpochOfSftWithinRlhfNeedsNoEvaluationOnACpu() {
+        Map<String, Object> heldOut = Map.of("eval_data", "held-out.jsonl");
+        assertThat(new RlhfStage.Sft(700).settings(heldOut, true)).containsEntry("eval_strategy", "no");
+        assertThat(List.of(new RlhfStage.Sft(700).settings(heldOut, false),
+                new RlhfStage.Sft(361).settings(heldOut, true),
+                new RlhfStage.Sft(700).settings(Map.of("eval_data", "held-out.jsonl", "eval_steps", 5), true),
+                new RlhfStage.Sft(700).settings(Map.of("eval_data", "held-out.jsonl", "num_train_epochs", 3), true)))
+                .noneMatch(settings -> settings.containsKey("eval_strategy"));
+    }
+
+    @Test
     void adviceMayRaiseOnlyTheUsersRate() throws IOException {
         List<String> open = words(SHORT_ROW, 200, "");
         assertThat(TrainingChoice.unmeasuredRate(job(choose(open, 16, 100), open))).isEmpty();
