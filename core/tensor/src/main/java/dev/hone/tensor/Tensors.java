@@ -134,6 +134,14 @@ public final class Tensors {
         }
     }
 
+    /** Views of consecutive parts of an axis. Unlike those of {@link Tensor#narrow}, they get their gradient in one piece. */
+    public static List<Tensor> split(Tensor whole, int axis, long... lengths) {
+        try (TensorVector parts = whole.raw().split_with_sizes(lengths, axis)) {
+            return IntStream.range(0, lengths.length)
+                    .mapToObj(part -> Tensor.wrap(new org.bytedeco.pytorch.Tensor(parts.get(part)))).toList();
+        }
+    }
+
     /** Stacks along a new axis. */
     public static Tensor stack(List<Tensor> parts, int axis) {
         try (TensorVector vector = vector(parts)) {

@@ -109,12 +109,14 @@ final class ReferenceAttention implements Attention {
             Tensor projected = sinks ? qkv.narrow(1, 0, shape.width()) : qkv;
             Tensor all = (shape.interleaved() ? inOrder(projected, shape) : projected)
                     .reshape(qkv.size(0), heads + 2L * keyHeads, shape.size());
-            Tensor placed = all.narrow(1, 0, (long) heads + keyHeads);
-            Tensor turned = rotation.map(turn -> turn.turned(placed)).orElse(placed);
-            Tensor queries = turned.narrow(1, 0, heads);
+            List<Tensor> parts = rotation.map(turn -> {
+                List<Tensor> placedAndValues = Tensors.split(all, 1, (long) heads + keyHeads, keyHeads);
+                List<Tensor> turned = Tensors.split(turn.turned(placedAndValues.getFirst()), 1, heads, keyHeads);
+                return List.of(turned.getFirst(), turned.getLast(), placedAndValues.getLast());
+            }).orElseGet(() -> Tensors.split(all, 1, heads, keyHeads, keyHeads));
+            Tensor queries = parts.getFirst();
             if (sinks) { queries = Tensors.cat(List.of(queries, qkv.narrow(1, shape.width(), heads).unsqueeze(2)), 2); }
-            return new Heads(queries, turned.narrow(1, heads, keyHeads),
-                    all.narrow(1, (long) heads + keyHeads, keyHeads));
+            return new Heads(queries, parts.get(1), parts.get(2));
         }
 
         /** Reorders interleaved columns to all queries, all keys and all values. */
@@ -238,6 +240,23 @@ final class ReferenceAttention implements Attention {
         private final List<Block> blocks = new ArrayList<>();
         /** [T] int64: index of each packed row among the rows of all blocks. */
         private final Tensor order;
+        private final Places queryPlaces;
+        private final Places keyPlaces;
+
+        /**
+         * The rows of all blocks. One selection for each block would need a gradient of all rows for each block.
+         *
+         * @param rows int64, the rows of one block after the other
+         * @param counts of each block
+         */
+        private record Places(Tensor rows, long[] counts) {
+            static Places of(List<int[]> blocks, Device device) {
+                return new Places(indices(blocks.stream().flatMapToInt(IntStream::of).toArray(), device),
+                        blocks.stream().mapToLong(block -> block.length).toArray());
+            }
+
+            List<Tensor> select(Tensor all) { return Tensors.split(all.indexSelect(0, rows), 0, counts); }
+        }
 
         /**
          * Sequences of equal padded lengths.
@@ -245,13 +264,13 @@ final class ReferenceAttention implements Attention {
          * @param sequences S, number of sequences
          * @param queries L, padded number of queries
          * @param keys M, padded number of keys
-         * @param queryRows [S·L] int64, packed row of each query; 0 for padding
-         * @param keyRows [S·M] int64, index of each key among the learned keys and packed rows; 0 for padding
+         * @param queryRows [S·L] packed row of each query; 0 for padding
+         * @param keyRows [S·M] index of each key among the learned keys and packed rows; 0 for padding
          * @param real [R] int64, indices of the queries that are not padding
          * @param rows [R] packed rows of these queries
          * @param masks by window, [S, 1 or H, L, M], added to the scores
          */
-        private record Block(int sequences, int queries, int keys, Tensor queryRows, Tensor keyRows, Tensor real,
+        private record Block(int sequences, int queries, int keys, int[] queryRows, int[] keyRows, Tensor real,
                 int[] rows, Map<Integer, Tensor> masks) {}
 
         private record Size(int queries, int keys) {
@@ -281,6 +300,8 @@ final class ReferenceAttention implements Attention {
             int place = 0;
             for (Block block : blocks) { for (int row : block.rows) { order[row] = place++; } }
             this.order = indices(order, device);
+            this.queryPlaces = Places.of(blocks.stream().map(Block::queryRows).toList(), device);
+            this.keyPlaces = Places.of(blocks.stream().map(Block::keyRows).toList(), device);
         }
 
         /** Returns the number of scores of all sequences, without padding. */
@@ -325,22 +346,28 @@ final class ReferenceAttention implements Attention {
                 return (plan.causal() ? apart.maskedFill(apart.lt(0), 0) : apart.abs())
                         .maskedFill(backFrom.apply(last).lt(0), -1);
             });
-            return new Block(count, size.queries, size.keys, indices(queryRows, device), indices(keyRows, device),
+            return new Block(count, size.queries, size.keys, queryRows, keyRows,
                     indices(places, device), IntStream.of(places).map(place -> queryRows[place]).toArray(),
                     masks(back, plan.shape(), plan.dtype()));
         }
 
         @Override public Tensor of(Tensor queries, Tensor keys, Tensor values, Call call) {
-            return Scope.tidy(() -> Tensors.cat(blocks.stream()
-                    .map(block -> Scope.tidy(() -> attend(block, queries, keys, values, call))).toList(), 0)
-                    .indexSelect(0, order));
+            return Scope.tidy(() -> {
+                List<Tensor> asking = queryPlaces.select(queries);
+                List<Tensor> seen = keyPlaces.select(keys);
+                List<Tensor> used = keyPlaces.select(values);
+                return Tensors.cat(IntStream.range(0, blocks.size())
+                        .mapToObj(i -> Scope
+                                .tidy(() -> attend(blocks.get(i), asking.get(i), seen.get(i), used.get(i), call)))
+                        .toList(), 0).indexSelect(0, order);
+            });
         }
 
         /** Returns the attention output of the block's tokens, [R, H·K], in the order of its rows. */
         private Tensor attend(Block block, Tensor queries, Tensor keys, Tensor values, Call call) {
-            Tensor blockQueries = byHead(queries, block.queryRows, block.sequences);
-            Tensor seen = byHead(keys, block.keyRows, block.sequences);
-            Tensor used = byHead(values, block.keyRows, block.sequences);
+            Tensor blockQueries = byHead(queries, block.sequences);
+            Tensor seen = byHead(keys, block.sequences);
+            Tensor used = byHead(values, block.sequences);
             Tensor mask = Objects.requireNonNull(block.masks.get(plan.shape().windows().get(call.layer())));
             AttentionShape.Scores scores = plan.shape().scores();
             Tensor mixed;
@@ -359,11 +386,9 @@ final class ReferenceAttention implements Attention {
             return weights.mul(RandomKey.of(call.seed(), block.rows[0]).dropout(plan.dropout(), weights));
         }
 
-        /**
-         * Returns some of the rows [R, n, K] as [S, H, L, K], with a copy of a shared key head for each query head.
-         */
-        private Tensor byHead(Tensor rows, Tensor places, int sequences) {
-            Tensor heads = rows.indexSelect(0, places).view(sequences, -1, rows.size(1), rows.size(2)).transpose(1, 2);
+        /** Returns the rows [S·L, n, K] as [S, H, L, K], with a copy of a shared key head for each query head. */
+        private Tensor byHead(Tensor rows, int sequences) {
+            Tensor heads = rows.view(sequences, -1, rows.size(1), rows.size(2)).transpose(1, 2);
             long group = plan.shape().heads() / rows.size(1);
             return heads.unsqueeze(2).expand(sequences, rows.size(1), group, heads.size(2), rows.size(2))
                     .reshape(sequences, plan.shape().heads(), heads.size(2), rows.size(2));

@@ -5,7 +5,6 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import org.bytedeco.pytorch.TensorVector;
 
 /**
  * Packed rows in chunks of equal size, for a {@link GatedRecurrence}. Each chunk continues one earlier chunk or begins a
@@ -101,11 +100,6 @@ public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor
                 .indexSelect(0, places));
     }
 
-    /** The chunks of each level. Unlike separate views, these get their gradient in one piece. */
-    List<Tensor> byLevel(Tensor chunks) {
-        try (TensorVector parts = chunks.raw().split_with_sizes(levels, 0)) {
-            return IntStream.range(0, levels.length)
-                    .mapToObj(level -> Tensor.wrap(new org.bytedeco.pytorch.Tensor(parts.get(level)))).toList();
-        }
-    }
+    /** The chunks of each level. */
+    List<Tensor> byLevel(Tensor chunks) { return Tensors.split(chunks, 0, levels); }
 }
