@@ -90,9 +90,10 @@ public final class EpochBatches implements BatchSource {
         Map<Integer, List<Integer>> open = new HashMap<>(); // a collision only joins two groups
         for (int index : drawn) {
             Example row = rows.get(index);
-            int prompt = Arrays.hashCode(Arrays.copyOf(row.packed().ids(), row.promptLength()));
+            int length = promptLength(row);
+            int prompt = Arrays.hashCode(Arrays.copyOf(row.packed().ids(), length));
             List<Integer> group = open.get(prompt);
-            if (group == null || group.size() == rowsPerPrompt || row.promptLength() == 0) {
+            if (group == null || group.size() == rowsPerPrompt || length == 0) {
                 group = new ArrayList<>();
                 groups.add(group);
                 open.put(prompt, group);
@@ -100,6 +101,13 @@ public final class EpochBatches implements BatchSource {
             group.add(index);
         }
         return groups;
+    }
+
+    /** The prompt of a demonstration ends before its first trained token. */
+    private static int promptLength(Example row) {
+        if (row.packed().sequences() > 1 || !row.numbers().isEmpty()) { return row.promptLength(); }
+        float[] weight = row.packed().weight();
+        return IntStream.range(0, weight.length).filter(i -> weight[i] != 0).findFirst().orElse(0);
     }
 
     public EpochSteps steps() { return new EpochSteps(samples.size(), plan.rowsPerStep(), plan.leastRows()); }
