@@ -6,9 +6,10 @@ import module java.base;
  * A key in snake_case: a record component with its {@link Setting}.
  *
  * @param usual the default in the form of the command line; empty if there is none
+ * @param aliases of the setting, which reads them slowly
  */
 record KeySpec(String name, ValueType type, boolean optional, Setting setting, String usual,
-        RecordComponent component) {
+        List<String> aliases, RecordComponent component) {
     static KeySpec of(RecordComponent component) {
         String place = component.getDeclaringRecord().getSimpleName() + "." + component.getName();
         Setting setting = component.getAnnotation(Setting.class);
@@ -20,7 +21,7 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
             boolean optional = type instanceof ParameterizedType generic && generic.getRawType() == Optional.class;
             Type inner = optional ? ((ParameterizedType) type).getActualTypeArguments()[0] : type;
             KeySpec key = new KeySpec(Show.snake(component.getName()), ValueType.of(inner, setting), optional, setting,
-                    setting.value(), component);
+                    setting.value(), List.of(setting.aliases()), component);
             key.checkDefault();
             return key;
         } catch (IllegalArgumentException wrong) {
@@ -29,7 +30,9 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
     }
 
     /** The same key with another default. */
-    KeySpec withDefault(String text) { return new KeySpec(name, type, optional, setting, text, component); }
+    KeySpec withDefault(String text) {
+        return new KeySpec(name, type, optional, setting, text, aliases, component);
+    }
 
     private void checkDefault() {
         if (((optional || required()) && !setting.value().isEmpty()) || (optional && required())) {
@@ -48,8 +51,6 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
 
     /** Whether the value is a time in seconds; see {@link Setting}. */
     private boolean isSeconds() { return name.endsWith("timeout") || name.endsWith("seconds"); }
-
-    List<String> aliases() { return List.of(setting.aliases()); }
 
     /** The default value; empty for a required key. */
     Optional<Object> fallback() {

@@ -21,12 +21,12 @@ public record ForecastSpeed(double products, double efficiency, double reading, 
     /** Efficiency of a CPU. The remaining time is spent on narrow products, attention and elementwise ops. */
     private static final double REACHED = 0.7;
     private static final double REACHED_BY_GPU = 0.4;
-    private static final Duration TIME = Duration.ofMillis(300);
+    private static final Duration TIME = Duration.ofMillis(100);
 
     /** Measurements by device, number type and threads. */
     private static final Map<List<Object>, ForecastSpeed> MEASURED = new ConcurrentHashMap<>();
 
-    /** Measures this machine's CPU in about a second; for GPUs it uses the manufacturer's figures. */
+    /** Measures this machine's CPU in half a second; for GPUs it uses the manufacturer's figures. */
     public static ForecastSpeed of(ForecastSettings settings) {
         return settings.device() == DeviceKind.CPU
                 ? measure(settings.computed(), Device.CPU)

@@ -79,7 +79,7 @@ final class Secrets {
             case ObjectNode object -> List.copyOf(object.propertyNames()).forEach(name -> {
                 JsonNode value = object.get(name);
                 boolean harmless = value.isNumber() || value.isBoolean() || value.isNull();
-                object.set(name, named(name) && !harmless ? StringNode.valueOf(MASK) : masked(value));
+                object.set(name, !harmless && named(name) ? StringNode.valueOf(MASK) : masked(value));
             });
             case ArrayNode array -> IntStream.range(0, array.size()).forEach(i -> array.set(i, masked(array.get(i))));
             case StringNode text -> {
