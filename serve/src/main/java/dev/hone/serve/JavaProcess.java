@@ -1,7 +1,7 @@
 package dev.hone.serve;
 
 import module java.base;
-import java.lang.management.ManagementFactory;
+import dev.hone.tensor.system.JvmOptions;
 
 /** Starts Java programs in processes with the class path and JVM options of this one. */
 public final class JavaProcess {
@@ -33,9 +33,9 @@ public final class JavaProcess {
     public static Process start(String main, List<String> arguments, Path log) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // standard error goes to a file, and only one process may write the class archive
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> !option.contains("AutoCreateSharedArchive") && !option.startsWith("-Dhone.stderr=")
+        // standard error goes to a file
+        JvmOptions.ofChildren().stream()
+                .filter(option -> !option.startsWith("-Dhone.stderr=")
                         && !option.startsWith("-agentlib") && SERVER_OPTIONS.stream().noneMatch(option::startsWith))
                 .forEach(command::add);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));

@@ -3,14 +3,27 @@ package dev.hone.tensor.system;
 import module java.base;
 import java.lang.management.ManagementFactory;
 
-/** Finds JVM options that switch off the optimising compiler. Without it, the kernels in Java are very slow. */
+/** The options of this JVM: those that child processes inherit, and those that switch off the optimising compiler. */
 public final class JvmOptions {
     private static final String SWITCH = "hone.jvm.warning";
+    private static final String OF_CHILDREN = "hone.child.options";
     private static final String STOP = "-XX:TieredStopAtLevel=";
 
     private JvmOptions() {}
 
-    /** Logs the warning for this JVM, if there is one. Of several ranks on a machine, only the first does. */
+    /**
+     * The options for a rank or a job: this JVM's, and then those in the property {@code hone.child.options}. Only one
+     * process may write the class archive.
+     */
+    public static List<String> ofChildren() {
+        return Stream.concat(ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> !option.contains("AutoCreateSharedArchive")),
+                Stream.of(System.getProperty(OF_CHILDREN, "").strip().split("\\s+(?=-)"))
+                        .filter(option -> !option.isEmpty()))
+                .toList();
+    }
+
+    /** Warns if the kernels in Java will be very slow. Of several ranks on a machine, only the first does. */
     public static void warn() {
         if ("false".equals(System.getProperty(SWITCH))
                 || !System.getenv().getOrDefault("LOCAL_RANK", "0").equals("0")) {

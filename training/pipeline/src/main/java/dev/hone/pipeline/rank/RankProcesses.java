@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.model.StoredManifest;
 import dev.hone.tensor.Gpu;
 import dev.hone.tensor.collective.Rank;
+import dev.hone.tensor.system.JvmOptions;
 import dev.hone.train.run.UnusedGpus;
 import dev.hone.train.settings.RunSettings;
 import module java.management;
@@ -200,13 +201,12 @@ public final class RankProcesses implements AutoCloseable {
     /** The command line of this process. */
     private static List<String> command(String mainClass, List<String> method) {
         List<String> command = new ArrayList<>();
-        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        List<String> options = JvmOptions.ofChildren();
         if (mainClass.equals(MAIN) && options.stream().anyMatch(option -> option.startsWith("-Dhone.stderr="))) {
             command.addAll(List.of("/bin/sh", "-c", "exec \"$0\" \"$@\" 3>&2 2>/dev/null")); // as in the hone script
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // only one process may write the class archive
-        options.stream().filter(option -> !option.contains("AutoCreateSharedArchive")).forEach(command::add);
+        command.addAll(options);
         command.addAll(List.of("-D" + LAUNCHED + "=true", "-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(method);
         return command;
