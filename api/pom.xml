@@ -16,6 +16,7 @@
   <properties>
     <hone.module>dev.hone</hone.module>
     <hone.forks>1</hone.forks>
+    <skipTests>${hone.inSuite}</skipTests>
   </properties>
 
   <dependencies>

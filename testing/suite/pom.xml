@@ -59,6 +59,7 @@
       <testResource><directory>../../serve/target/test-classes</directory></testResource>
       <testResource><directory>../../integrations/junit/target/test-classes</directory></testResource>
       <testResource><directory>../../cli/target/test-classes</directory></testResource>
+      <testResource><directory>../../api/target/test-classes</directory></testResource>
       <testResource><directory>../../examples/target/test-classes</directory></testResource>
     </testResources>
     <plugins>
@@ -81,8 +82,8 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- The slowest classes are then not the last ones. -->
-        <configuration><runOrder>alphabetical</runOrder></configuration>
+        <!-- The classes that often wait then come early, while the null GPU's tests can use their core. -->
+        <configuration><runOrder>reversealphabetical</runOrder></configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

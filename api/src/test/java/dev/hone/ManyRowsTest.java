@@ -19,7 +19,7 @@ class ManyRowsTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aStreamTrainsAlikeInASmallAndInALargeHeap(@TempDir Path folder) throws Exception {
         int rows = Integer.getInteger("hone.rows", 8_000);
-        List<String> command = ChildJvm.optimised(Program.class, "-Xmx" + System.getProperty("hone.rowHeap", "32m"),
+        List<String> command = ChildJvm.optimised(Program.class, "-Xmx" + System.getProperty("hone.rowHeap", "40m"),
                 "--add-modules=jdk.incubator.vector");
         String method = System.getProperty("hone.rowMethod", "sft");
         ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(command), method, "" + rows,

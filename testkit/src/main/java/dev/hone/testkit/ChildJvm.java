@@ -15,13 +15,18 @@ public final class ChildJvm {
     /** The exit code of a program, its standard output and its standard error. */
     public record Result(int exitCode, String output, String errors) {}
 
-    /** The command line, to which the program's arguments can be added. */
+    /** The command line, to which the program's arguments can be added. Its compiler begins later, and inlines less. */
     public static List<String> command(Class<?> program, String... jvmOptions) {
+        return command(program, Stream.concat(Stream.of("-XX:C1MaxInlineSize=8", "-XX:CompileThresholdScaling=3"),
+                Stream.of(jvmOptions)).toList());
+    }
+
+    private static List<String> command(Class<?> program, List<String> jvmOptions) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(SHORT_LIVED);
         command.add("--enable-native-access=ALL-UNNAMED");
-        command.addAll(List.of(jvmOptions));
+        command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
         return command;
     }
@@ -31,7 +36,7 @@ public final class ChildJvm {
         Stream<String> limits = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.matches("-XX:(Tier4|CompileCommand|\\w*Inline).*"));
         return command(program, Stream.of(limits, Stream.of("-XX:TieredStopAtLevel=4"), Stream.of(jvmOptions))
-                .flatMap(options -> options).toArray(String[]::new));
+                .flatMap(options -> options).toList());
     }
 
     /** Runs a program to its end. The test's time limit ends a program that hangs. */

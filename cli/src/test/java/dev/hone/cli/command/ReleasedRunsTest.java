@@ -8,6 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.model.StoredManifest;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Clone;
+import dev.hone.testkit.Floats;
 import dev.hone.testkit.Shared;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -78,8 +79,8 @@ class ReleasedRunsTest {
                 SafetensorsFile wanted = SafetensorsFile.open(run.resolve("end-" + file))) {
             assertThat(found.names()).containsExactlyInAnyOrderElementsOf(wanted.names());
             for (String key : wanted.names()) {
-                assertThat(found.data(key).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED)).as(key)
-                        .containsExactly(wanted.data(key).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED), within(1e-6f));
+                assertThat(Floats.largestDifference(found.data(key), wanted.data(key))).as(key)
+                        .isLessThanOrEqualTo(1e-6f);
             }
         }
     }

@@ -9,14 +9,17 @@ import dev.hone.cli.page.RunningCommand;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.openai.SmallServer;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** What {@code hone serve} passes to its trainings, and what it takes from their results. */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class ServedTrainingsTest {
     private static final String JSON = "Content-Type: application/json";
 

@@ -43,18 +43,20 @@ class LaunchCommandTest {
         return HoneProcess.withoutVectors(List.of(), folder.resolve("log"), words);
     }
 
+    /** {@code PipelineCommandTest} and {@code DocCommandsTest} run ranks to their end. */
     @Test
-    void twoProcessesLearnWhatOneDoes() throws Exception {
-        try (HoneProcess hone = launch(training("two", "--max_steps", "6"))) {
-            assertThat(hone.exitCode()).as(hone.log()).isZero();
-            assertThat(hone.log()).contains("model:  " + folder.resolve("two", "model")).containsOnlyOnce("starting\n");
+    void twoProcessesLearnWhatOneDoesAndEndWithTheirLauncher() throws Exception {
+        try (HoneProcess hone = launch(
+                training("two", "--max_steps", "100000", "--save_steps", "6", "--save_total_limit", "1000"))) {
+            hone.await(() -> Files.exists(folder.resolve("two", "checkpoint-6")));
+            assertThat(hone.log()).containsOnlyOnce("starting\n");
+            List<ProcessHandle> ranks = hone.descendants();
+            hone.kill();
+            for (ProcessHandle rank : ranks) { rank.onExit().get(); }
         }
-        Cli alone = Cli.run(training("one", "--max_steps", "6").toArray(String[]::new));
+        Cli alone = Cli.run(training("one", "--max_steps", "100000", "--stop_at", "6").toArray(String[]::new));
         assertThat(alone.code()).as(alone.err()).isZero();
-        double[] expected = losses("one");
-        double[] found = losses("two");
-        assertThat(found).hasSize(6);
-        for (int i = 0; i < expected.length; i++) { assertThat(found[i]).isCloseTo(expected[i], within(1e-4)); }
+        assertThat(Arrays.copyOf(losses("two"), 6)).containsExactly(losses("one"), within(1e-4));
     }
 
     private double[] losses(String out) {
@@ -77,16 +79,6 @@ class LaunchCommandTest {
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(143);
             assertThat(second).noneMatch(ProcessHandle::isAlive);
             assertThat(hone.log()).contains("run the same command with --resume");
-        }
-    }
-
-    @Test
-    void withoutTheirLauncherRanksEnd() throws Exception {
-        try (HoneProcess hone = launch(training("run", "--max_steps", "100000", "--save_steps", "2"))) {
-            hone.await(() -> Files.exists(folder.resolve("run", "checkpoint-2")));
-            List<ProcessHandle> ranks = hone.descendants();
-            hone.kill();
-            for (ProcessHandle rank : ranks) { rank.onExit().get(); }
         }
     }
 

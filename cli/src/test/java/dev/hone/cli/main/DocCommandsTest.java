@@ -12,10 +12,12 @@ import dev.hone.runtime.Recorder;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
 import dev.hone.testkit.HubServer;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dhone.page=memory} runs one page (a regular expression).
  */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class DocCommandsTest {
     /** Read and checked like every other, but not run. */
     private static final Map<String, String> NOT_RUN = Map.of("quickstart",

@@ -10,16 +10,19 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.openai.SmallServer;
 import dev.hone.serve.pages.TestBrowser;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From a data file to a chat with the trained model, only with the browser. */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class BoardToChatTest {
     @AutoClose
     private static TestBrowser browser;
@@ -43,7 +46,7 @@ class BoardToChatTest {
     static void set(Page page, String key, String value) {
         page.getByLabel("Add a setting").fill(key);
         page.getByLabel("Add a setting").dispatchEvent("change");
-        page.locator("[data-key=" + key + "] input").fill(value);
+        page.locator("[data-key='" + key + "'] input").fill(value);
     }
 
     @BeforeAll
@@ -114,6 +117,8 @@ class BoardToChatTest {
             page.getByLabel("Upload preferences").setInputFiles(pairs);
             set(page, "chat_template", "chatml");
             set(page, "max_completion_length", "6");
+            set(page, "sft.max_steps", "4");
+            set(page, "ppo-lag.max_steps", "2");
             assertThat(page.getByLabel("Command line")).containsText("hone rlhf ");
             button(page, "Start").click();
 

@@ -14,12 +14,14 @@ import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.pages.TestBrowser;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dhone.host=ADDRESS}, the servers listen on that address, for a Chromium in another network namespace.
  */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class RatingRoundsPageTest {
     private static final String FLAGS = "--rater people --ratings 60 --comparisons 4 --chat_template none"
             + " --dtype fp32 --threads 1 --tensorboard false --verdict false --max_steps 2 --num_generations 4"

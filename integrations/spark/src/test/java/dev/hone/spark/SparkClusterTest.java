@@ -129,7 +129,7 @@ class SparkClusterTest {
                 .isInstanceOf(ConfigException.class).hasMessageContaining("learning_rate").hasMessageContaining("out");
         assertThatThrownBy(() -> new SparkModel(MODEL).generate(numbers(2), Map.of()))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("completion");
-        assertThatThrownBy(() -> new SparkTrainer("sft", settings("none", 2), 2)
+        assertThatThrownBy(() -> new SparkTrainer("sft", settings("none", 2), 1)
                 .fit(spark.range(4).selectExpr("id as size")))
                 .isInstanceOf(ChildFailedException.class).hasMessageContaining("size");
     }

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.serve.Fields;
 import dev.hone.testkit.Golden;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Runs of jobs without a process of their own. */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class JobProcessTest {
     private static final String ASKED = "{\"role\":\"user\",\"content\":\"Say yes\"}";
     private static final Map<String, String> ROWS = Map.of("supervised",

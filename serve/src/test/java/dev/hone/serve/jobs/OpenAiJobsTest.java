@@ -17,12 +17,15 @@ import com.openai.models.finetuning.jobs.JobListEventsParams;
 import com.openai.models.finetuning.jobs.JobListParams;
 import com.openai.models.finetuning.methods.SupervisedHyperparameters;
 import com.openai.models.finetuning.methods.SupervisedMethod;
+import dev.hone.testkit.QuickChildren;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OpenAI's own client drives a whole job, with only a base URL and a key. */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class OpenAiJobsTest {
     private static final Set<FineTuningJob.Status> ENDS = Set.of(FineTuningJob.Status.SUCCEEDED,
             FineTuningJob.Status.FAILED, FineTuningJob.Status.CANCELLED);

@@ -17,7 +17,9 @@ import dev.hone.serve.WebServer;
 public final class TestBrowser implements AutoCloseable {
     /** In milliseconds. It ends a test that hangs. One wait can span a whole pipeline on a busy machine. */
     private static final double TIMEOUT = 240_000;
-    private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
+    /** The first one starts and opens pages fastest. */
+    private static final List<String> NAMES = List.of("chromium-headless-shell", "chromium", "chromium-browser",
+            "google-chrome");
     private static final List<String> QUIET = List.of("--disable-gpu", "--disable-quic", "--no-first-run",
             "--disable-background-networking", "--disable-component-update", "--disable-sync");
     /** Each control must have a name for screen readers, and nothing may be wider than the window. */
@@ -51,7 +53,7 @@ public final class TestBrowser implements AutoCloseable {
                 .filter(Files::isExecutable).findFirst();
         if (chromium.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
             throw new AssertionError("there is no Chromium on the PATH, and CI=true requires the page tests:"
-                    + " install it, for example with apt-get install chromium");
+                    + " install it, for example with apt-get install chromium-headless-shell");
         }
         assumeTrue(chromium.isPresent(), "there is no Chromium on the PATH");
         Playwright playwright = Playwright.create(new Playwright.CreateOptions().setEnv(

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import module java.base;
 import module java.net.http;
 import dev.hone.cli.main.Main;
+import dev.hone.cli.quickstart.ShortQuickstart;
 import dev.hone.nullgpu.NullDevice.Counter;
 import dev.hone.nullgpu.NullDevice.Ran;
 import dev.hone.objective.registry.Objectives;
@@ -163,7 +164,10 @@ class CommandsTest {
     }
 
     @Test
-    void theQuickstart() { succeeds("quickstart --size 0.01 --out %s", folder.resolve("quickstart")); }
+    void theQuickstart() throws IOException {
+        ShortQuickstart.prepare(folder);
+        succeeds("quickstart --size 0.01 --out %s", folder);
+    }
 
     @Test
     void anEncoderTrainsAndScores() throws IOException {
@@ -224,16 +228,14 @@ class CommandsTest {
                 address -> await().atMost(Duration.ofMinutes(1)).until(() -> Counter.LAUNCHES.value() > launches));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"sft",
-            "rloo --sharding zero3 --train_mode lora --max_completion_length 4 --reward numeric_match"})
-    void twoRanksConnectByNcclAndEndWithoutAWarning(String command) throws IOException, InterruptedException {
-        Ran ran = NullDevice.child(
-                words("launch --devices 2 " + command + " --model %s --data %s --out %s" + STEPS, MODEL,
-                        rows(command.equals("sft") ? ANSWERED : QUESTION), folder.resolve("run")),
-                Map.of("NULL_DEVICES", "2"), false);
+    /** {@link RecipesTest} has ranks that keep whole models. */
+    @Test
+    void twoRanksConnectByNcclAndEndWithoutAWarning() throws IOException, InterruptedException {
+        Ran ran = NullDevice.child(words("launch --devices 2 rloo --sharding zero3 --train_mode lora"
+                + " --max_completion_length 4 --reward numeric_match --model %s --data %s --out %s" + STEPS, MODEL,
+                rows(QUESTION), folder.resolve("run")), Map.of("NULL_DEVICES", "2"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).doesNotContain("destroy_process_group", "through main memory", "on the CPU");
+        assertThat(ran.text()).doesNotContain(NullDevice.RANK_WARNINGS);
         assertThat(folder.resolve("run/model")).isNotEmptyDirectory();
     }
 }

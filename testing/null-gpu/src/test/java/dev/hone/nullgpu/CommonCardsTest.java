@@ -30,8 +30,6 @@ import dev.hone.text.tokenizer.TokenSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The GPUs of laptops, gaming machines and free notebooks. */
 @ExtendWith(NullDevice.class)
@@ -59,11 +57,11 @@ class CommonCardsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"89", "120"})
-    void aGamingCardKeepsEveryFastPath(String capability) throws Exception {
+    /** The newest cards. The other tests have 7.5 and 9.0, and each one compiles the kernels again. */
+    @Test
+    void aGamingCardKeepsEveryFastPath() throws Exception {
         assertThat(child(Main.class, words(SFT, NullDevice.MODEL, ROWS, folder.resolve("run")),
-                Map.of("NULL_CC", capability, "NULL_GIB", "24"))).contains("computing in bf16")
+                Map.of("NULL_CC", "120", "NULL_GIB", "24"))).contains("computing in bf16")
                 .doesNotContain("computing without");
     }
 

@@ -58,9 +58,7 @@ class ComputedTrainingTest {
     }
 
     @Test
-    void dpoWithAnOffloadedOptimizer() throws Exception {
-        agrees("dpo --optim_offload true", PAIRS, "bf16", BF16);
-    }
+    void dpoWithAnOffloadedOptimizer() throws Exception { agrees("dpo --optim_offload true", PAIRS, "bf16", BF16); }
 
     /** In float32, so that both devices draw the same tokens. */
     @Test

@@ -20,6 +20,9 @@ final class NullDevice implements BeforeAllCallback {
     /** A tiny model with a tokenizer and a chat template. */
     static final Path MODEL = Golden.path("runs", "init");
 
+    /** Parts of the messages of ranks that do not use NCCL as they should. */
+    static final List<String> RANK_WARNINGS = List.of("destroy_process_group", "through main memory", "on the CPU");
+
     /** The counters of null.h. */
     enum Counter {
         LAUNCHES, WAITS, UPLOADS, REPLAYS, PEAK_BYTES, DOWNLOADED_BYTES;

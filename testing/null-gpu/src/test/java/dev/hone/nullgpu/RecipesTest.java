@@ -51,7 +51,7 @@ class RecipesTest {
     void aStageStartsItsRanks() throws IOException, InterruptedException {
         NullDevice.Ran ran = NullDevice.child(command("preferences", "--only=sft"), Map.of("NULL_DEVICES", "2"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).contains("on 2 devices", "compute capability");
+        assertThat(ran.text()).contains("on 2 devices", "compute capability").doesNotContain(NullDevice.RANK_WARNINGS);
         assertThat(folder.resolve("sft/model/config.json")).exists();
     }
 }

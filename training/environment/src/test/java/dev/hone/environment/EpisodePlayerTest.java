@@ -192,7 +192,10 @@ class EpisodePlayerTest {
         EpisodeLimits short_ = new EpisodeLimits(3, 3, 99, Duration.ofSeconds(3), Duration.ofMinutes(1), 2);
         AtomicBoolean stop = new AtomicBoolean();
         Episode hangs = play(tool(() -> {
-            while (!stop.get()) { Thread.yield(); }
+            while (!stop.get()) {
+                Thread.interrupted();
+                LockSupport.parkNanos(1_000_000);
+            }
             return "";
         }), short_, policy.replies(400, 1, ADD, "Yes."));
         stop.set(true);

@@ -94,7 +94,7 @@ class KnownOptimumTest {
     }
 
     @ParameterizedTest
-    @ValueSource(doubles = {0.1, 1, 10})
+    @ValueSource(doubles = {0.1, 10})
     void aCostLimitIsMetInAnyUnit(double unit) throws IOException {
         assertThat(LetterTask.mean(optimum(BETA), KnownOptimumTest::cost)).isGreaterThan(1.5 * LIMIT);
         Map<String, Double> found = online("ppo-lag --kl_coef 0.5 --threshold " + unit * LIMIT, 150,

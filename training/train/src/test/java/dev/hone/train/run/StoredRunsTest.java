@@ -1,12 +1,12 @@
 package dev.hone.train.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import module java.base;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Clone;
+import dev.hone.testkit.Floats;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +90,8 @@ class StoredRunsTest {
                 SafetensorsFile wanted = SafetensorsFile.open(expected)) {
             assertThat(found.names()).containsExactlyInAnyOrderElementsOf(wanted.names());
             for (String name : wanted.names()) {
-                float[] values = found.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
-                assertThat(values).as(name).containsExactly(wanted.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED),
-                        within(1e-6f));
+                assertThat(Floats.largestDifference(found.data(name), wanted.data(name))).as(name)
+                        .isLessThanOrEqualTo(1e-6f);
             }
         }
     }
