@@ -49,8 +49,8 @@ class GpuCheckTest {
 
     @Test
     void rightPathsStayOnAndPathsThatCannotRunAreSwitchedOff() {
-        Map<FastPath, String> off = new GpuCheck(Device.CPU, WIDE, GpuCheckTest::kernels).run(UNTRIED,
-                Optional.empty());
+        Map<FastPath, String> off = new GpuCheck(Device.CPU, List.of(DType.FLOAT32, DType.BFLOAT16),
+                GpuCheckTest::kernels).run(UNTRIED, Optional.empty());
         off.keySet().removeAll(UNTRIED.keySet());
         assertThat(off).containsOnlyKeys(FastPath.FLASH_ATTENTION, FastPath.FLASH_DECODING);
         assertThat(off.get(FastPath.FLASH_ATTENTION)).contains("ended with an error").doesNotContain("\n");
