@@ -110,6 +110,32 @@ void hone_swiglu(const floats *x, floats *y, long rows, long width) {
     }
 }
 
+typedef uint16_t bfloats __attribute__((vector_size(2 * LANES), aligned(1), may_alias));
+
+INLINE floats widened(bfloats x) { return (floats)(__builtin_convertvector(x, ints) << 16); }
+INLINE bfloats narrowed(floats x) { return __builtin_convertvector(to_bfloat16((ints)x) >> 16, bfloats); }
+
+void hone_narrow_swiglu(const bfloats *x, bfloats *y, long rows, long width) {
+    const long count = width / LANES;
+    for (long row = 0; row < rows; row++, x += 2 * count, y += count) {
+        for (long i = 0; i < count; i++) {
+            const floats gate = widened(x[i]);
+            y[i] = narrowed(gate / (1.f + exponential(-gate)) * widened(x[count + i]));
+        }
+    }
+}
+
+void hone_narrow_swiglu_gradient(const bfloats *x, bfloats *by_x, long rows, long width, const bfloats *by_y) {
+    const long count = width / LANES;
+    for (long row = 0; row < rows; row++, x += 2 * count, by_x += 2 * count, by_y += count) {
+        for (long i = 0; i < count; i++) {
+            const floats gate = widened(x[i]), sigmoid = 1.f / (1.f + exponential(-gate)), by = widened(by_y[i]) * sigmoid;
+            by_x[i] = narrowed(by * widened(x[count + i]) * (1.f + gate * (1.f - sigmoid)));
+            by_x[count + i] = narrowed(by * gate);
+        }
+    }
+}
+
 /* y may be x. The rows of `other` are `stride` numbers apart. */
 void hone_add(const floats *x, floats *y, long rows, long width, const floats *other, long stride) {
     const long count = width / LANES;

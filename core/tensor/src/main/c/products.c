@@ -219,9 +219,6 @@ void hone_pack(const Matrix *m, char *data, const char *source, long from, long 
     }
 }
 
-/* Rounds finite numbers to bfloat16, ties to even. The result is the upper half of each lane. */
-INLINE ints to_bfloat16(ints wide) { return wide + 0x7fff + (wide >> 16 & 1); }
-
 void hone_rows(const Matrix *m, const char *data, long output, long narrow, char *to) {
     typedef int16_t narrow_vector __attribute__((vector_size(2 * LANES), aligned(1), may_alias));
     float square[TILE * UNIT] __attribute__((aligned(LINE)));

@@ -180,3 +180,6 @@ INLINE floats accumulate(floats a, floats b, floats sum) {
 }
 
 INLINE floats to_floats(ints x) { return __builtin_convertvector(x, floats); }
+
+/* Rounds finite numbers to bfloat16, ties to even. The result is the upper half of each lane. */
+INLINE ints to_bfloat16(ints wide) { return wide + 0x7fff + (wide >> 16 & 1); }

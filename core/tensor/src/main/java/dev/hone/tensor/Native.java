@@ -135,6 +135,12 @@ public final class Native {
      */
     public static Tensor maskedAttention(Tensor query, Tensor key, Tensor value, Tensor mask, double scale) {
         if (MetaOps.serve(query)) { return MetaOps.attention(query, key, value, mask); }
+        DType wide = query.dtype().wide();
+        // libtorch's kernel for a CPU has no fast products of narrow types. It would take over ten times as long.
+        if (query.device().isCpu() && query.dtype() != wide) {
+            return Scope.tidy(() -> maskedAttention(query.to(wide), key.to(wide), value.to(wide), mask.to(wide), scale)
+                    .to(query.dtype()));
+        }
         try (TensorOptional seen = new TensorOptional(mask.raw()); DoubleOptional factor = new DoubleOptional(scale)) {
             return Tensor.wrap(torch.scaled_dot_product_attention(query.raw(), key.raw(), value.raw(), seen, 0, false,
                     factor, false));

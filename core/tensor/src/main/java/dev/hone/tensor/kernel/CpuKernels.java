@@ -96,6 +96,10 @@ final class CpuKernels extends ReferenceKernels {
     @Override
     public Tensor gelu(Tensor x) { return NativeRows.supports(x, 1) ? NativeRows.gelu(x) : super.gelu(x); }
 
+    @Override public Result swiglu(Tensor gateUp) {
+        return NativeRows.supports(gateUp, 2, DType.BFLOAT16) ? NativeRows.narrowSwiglu(gateUp) : super.swiglu(gateUp);
+    }
+
     @Override Tensor swigluValue(Tensor gateUp) {
         return NativeRows.supports(gateUp, 2) ? NativeRows.swiglu(gateUp) : super.swigluValue(gateUp);
     }

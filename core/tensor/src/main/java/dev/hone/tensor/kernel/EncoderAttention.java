@@ -3,6 +3,7 @@ package dev.hone.tensor.kernel;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.natives.LayerKernels;
@@ -20,17 +21,24 @@ record EncoderAttention(Attention.Plan plan) implements Attention {
         boolean plain = !plan.causal() && plan.dropout() == 0 && plan.learned() == 0 && plan.rotation().isEmpty()
                 && plan.slots().isEmpty() && shape.scores().linear() && !shape.interleaved()
                 && shape.windows().stream().allMatch(window -> window == 0);
-        return plain && NativeKernels.isLoaded() && plan.dtype() == DType.FLOAT32
+        return plain && NativeKernels.isLoaded() && plan.dtype().wide() == DType.FLOAT32
                 && shape.size() % NativeKernels.lanes() == 0
                 && IntStream.range(0, plan.sequences()).allMatch(n -> !plan.isBranch(n) && plan.length(n) <= LONGEST);
     }
 
     @Override public Kernels.Result attend(Tensor rows, Call call) {
         AttentionShape shape = plan.shape();
-        if (rows.dtype() != DType.FLOAT32 || !Arrays.equals(rows.shape(), new long[]{plan.tokens(), shape.width()})) {
+        if (rows.dtype() != plan.dtype() || !Arrays.equals(rows.shape(), new long[]{plan.tokens(), shape.width()})) {
             throw new IllegalArgumentException("attention of " + rows.describe() + ": expected " + plan.tokens()
-                    + " rows of " + shape.width() + " numbers in float32");
+                    + " rows of " + shape.width() + " numbers in " + plan.dtype());
         }
+        return new Kernels.Result(Scope.tidy(() -> attend(rows.to(DType.FLOAT32)).to(rows.dtype())), _ -> {
+            throw new IllegalStateException("the gradient of an attention for inference: use Kernels.attention");
+        });
+    }
+
+    private Tensor attend(Tensor rows) {
+        AttentionShape shape = plan.shape();
         Tensor out = Tensors.empty(DType.FLOAT32, rows.device(), plan.tokens(), (long) shape.heads() * shape.size());
         int heads = plan.sequences() * shape.heads();
         int parts = Math.min(heads, PARTS * ParallelFor.threads());
@@ -44,9 +52,7 @@ record EncoderAttention(Attention.Plan plan) implements Attention {
                 attend(head / shape.heads(), head % shape.heads(), qkv, result, scratch + part * room * Float.BYTES);
             }
         });
-        return new Kernels.Result(out, _ -> {
-            throw new IllegalStateException("the gradient of an attention for inference: use Kernels.attention");
-        });
+        return out;
     }
 
     private void attend(int sequence, int head, long qkv, long out, long scratch) {

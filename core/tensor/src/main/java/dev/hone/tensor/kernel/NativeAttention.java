@@ -11,7 +11,8 @@ import dev.hone.tensor.natives.NativeKernels;
 
 /**
  * Causal {@link Attention} in {@link CausalKernels}. {@link CpuAttention} calls dozens of ops for each sequence, which
- * takes longer than the arithmetic of a short one. Backward needs only qkv.
+ * takes longer than the arithmetic of a short one. The kernels compute in float32. Backward needs only qkv,
+ * and widens it again.
  */
 final class NativeAttention implements Attention {
     /** With more keys, a head no longer fits into the processor's cache, and libtorch's products catch up. */
@@ -22,11 +23,13 @@ final class NativeAttention implements Attention {
     private static final int PIECES = 16;
 
     private final Plan plan;
+    private final Optional<Rotation> rotation;
     private final AttentionShape shape;
     private final CausalKernels.Sequences sequences;
 
     NativeAttention(Plan plan) {
         this.plan = plan;
+        this.rotation = plan.rotation().map(all -> all.rows(0, plan.tokens()).wide());
         this.shape = plan.shape();
         int[] keyStarts = new int[plan.sequences() + 1];
         for (int n = 0; n < plan.sequences(); n++) {
@@ -40,7 +43,7 @@ final class NativeAttention implements Attention {
 
     /** Whether the kernels can replace {@link CpuAttention} for a plan. */
     static boolean supports(Plan plan) {
-        return NativeKernels.isLoaded() && plan.dtype() == DType.FLOAT32 && plan.dropout() == 0 && plan.learned() == 0
+        return NativeKernels.isLoaded() && plan.dropout() == 0 && plan.learned() == 0
                 && plan.tokens() > 0
                 && ParallelFor.threads() <= MOST_THREADS * plan.sequences() * plan.shape().keyHeads()
                 && IntStream.range(0, plan.sequences()).allMatch(n -> plan.ahead(n) + plan.length(n) <= MOST_KEYS)
@@ -50,7 +53,7 @@ final class NativeAttention implements Attention {
     }
 
     private static boolean isMatrix(Tensor tensor, long rows, long columns) {
-        return tensor.dtype() == DType.FLOAT32 && Lines.supports(tensor) && tensor.rank() == 2 && tensor.size(0) >= rows
+        return Lines.supports(tensor) && tensor.rank() == 2 && tensor.size(0) >= rows
                 && tensor.size(1) == columns;
     }
 
@@ -59,33 +62,37 @@ final class NativeAttention implements Attention {
         Tensor matrix = rows.narrow(0, 0, plan.tokens()).contiguous();
         if (!isMatrix(matrix, plan.tokens(), columns)) {
             throw new IllegalArgumentException(
-                    "attention of " + rows.describe() + ": expected " + columns + " columns in float32 on the CPU");
+                    "attention of " + rows.describe() + ": expected " + columns + " columns in float32 or bfloat16 on the CPU");
         }
         return matrix;
     }
 
     @Override public Kernels.Result attend(Tensor rows, Call call) {
         Tensor qkv = checked(rows, shape.width());
-        Optional<Rotation> rotation = plan.rotation().map(all -> all.rows(0, plan.tokens()));
-        Function<Arena, CausalKernels> layer = arena -> kernels(arena, qkv, rotation, call.layer());
+        return new Kernels.Result(Scope.tidy(() -> forward(qkv.to(DType.FLOAT32), call.layer()).to(qkv.dtype())),
+                gradient -> List.of(Scope.tidy(() -> backward(qkv.to(DType.FLOAT32), call.layer(),
+                        checked(gradient, shape.attended().count()).to(DType.FLOAT32)).to(qkv.dtype()))));
+    }
+
+    private Tensor forward(Tensor qkv, int layer) {
         Tensor out = Tensors.empty(DType.FLOAT32, qkv.device(), plan.tokens(), shape.attended().count());
-        try (Scope scope = Scope.open(); Arena arena = Arena.ofConfined()) {
-            CausalKernels kernels = layer.apply(arena);
+        try (Arena arena = Arena.ofConfined()) {
+            CausalKernels kernels = kernels(arena, qkv, layer);
             Optional<Tensor> seen = plan.slots().map(_ -> keysAndValues(qkv));
             long outAddress = address(out);
             long seenAddress = seen.map(NativeAttention::address).orElse(0L);
             int pieces = pieces();
             ParallelFor.each(pieces, piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
-            plan.slots().ifPresent(slots -> fill(slots, call.layer(), seen.orElseThrow()));
+            plan.slots().ifPresent(slots -> fill(slots, layer, seen.orElseThrow()));
         }
-        return new Kernels.Result(out, gradient -> List.of(backward(layer, gradient)));
+        return out;
     }
 
-    private Tensor backward(Function<Arena, CausalKernels> layer, Tensor gradient) {
+    private Tensor backward(Tensor qkv, int layer, Tensor gradient) {
         Tensor result = Tensors.zeros(DType.FLOAT32, gradient.device(), plan.tokens(), shape.width());
-        try (Scope scope = Scope.open(); Arena arena = Arena.ofConfined()) {
-            CausalKernels kernels = layer.apply(arena);
-            long byOut = address(checked(gradient, shape.attended().count()));
+        try (Arena arena = Arena.ofConfined()) {
+            CausalKernels kernels = kernels(arena, qkv, layer);
+            long byOut = address(gradient);
             long bySeen = address(keysAndValues(gradient));
             long byQkv = address(result);
             int pieces = pieces();
@@ -104,7 +111,7 @@ final class NativeAttention implements Attention {
         });
     }
 
-    private CausalKernels kernels(Arena arena, Tensor qkv, Optional<Rotation> rotation, int layer) {
+    private CausalKernels kernels(Arena arena, Tensor qkv, int layer) {
         var heads = new CausalKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), place(shape.queries()),
                 place(shape.keys()), place(shape.values()), shape.windows().get(layer), shape.scale());
         CausalKernels.Angles angles = rotation.map(given -> new CausalKernels.Angles(address(given.cosines()),

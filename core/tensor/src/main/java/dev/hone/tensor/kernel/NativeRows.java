@@ -19,8 +19,10 @@ final class NativeRows {
      * Whether the kernels can read a tensor whose rows consist of this number of equally wide parts. libtorch cannot
      * differentiate them.
      */
-    static boolean supports(Tensor x, int parts) {
-        return NativeKernels.isLoaded() && x.dtype() == DType.FLOAT32 && x.rank() > 0 && Lines.supports(x)
+    static boolean supports(Tensor x, int parts) { return supports(x, parts, DType.FLOAT32); }
+
+    static boolean supports(Tensor x, int parts, DType dtype) {
+        return NativeKernels.isLoaded() && x.dtype() == dtype && x.rank() > 0 && Lines.supports(x)
                 && !x.requiresGrad()
                 && x.size(-1) % ((long) parts * NativeKernels.lanes()) == 0;
     }
@@ -28,6 +30,18 @@ final class NativeRows {
     static Tensor swiglu(Tensor gateUp) {
         return map(gateUp, Tensors.empty(DType.FLOAT32, gateUp.device(), gateUp.size(0), gateUp.size(1) / 2),
                 LayerKernels::swiglu);
+    }
+
+    /** SwiGLU and its gradient in bfloat16. They round only their results. */
+    static Kernels.Result narrowSwiglu(Tensor gateUp) {
+        Tensor y = Tensors.empty(DType.BFLOAT16, gateUp.device(), gateUp.size(0), gateUp.size(1) / 2);
+        return new Kernels.Result(map(gateUp, y, LayerKernels::narrowSwiglu), gradient -> {
+            long x = gateUp.memory().address();
+            long byY = gradient.to(DType.BFLOAT16).expand(gateUp.size(0), gateUp.size(1) / 2).contiguous().memory()
+                    .address();
+            return List.of(map(gateUp, like(gateUp), (from, to, rows, width) -> LayerKernels
+                    .narrowSwigluGradient(from, to, rows, width / 2, byY + (from - x) / 2)));
+        });
     }
 
     /** Adds one row to each row of x. */
@@ -65,7 +79,7 @@ final class NativeRows {
                 (float) epsilon));
     }
 
-    private static Tensor like(Tensor x) { return Tensors.empty(DType.FLOAT32, x.device(), x.shape()); }
+    private static Tensor like(Tensor x) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
 
     private interface Kernel {
         void run(long x, long y, long rows, long width);
@@ -78,9 +92,10 @@ final class NativeRows {
         long step = Math.ceilDiv(PIECE, width);
         long from = x.memory().address();
         long to = y.memory().address();
+        long bytes = x.dtype().bytes();
         ParallelFor.forRows(rows, Math.toIntExact(Math.ceilDiv(rows, step)), piece -> {
             long first = piece * step;
-            kernel.run(from + first * inputs * Float.BYTES, to + first * width * Float.BYTES,
+            kernel.run(from + first * inputs * bytes, to + first * width * bytes,
                     Math.min(step, rows - first), width);
         });
         return y;

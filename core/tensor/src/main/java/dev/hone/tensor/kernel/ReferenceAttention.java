@@ -275,10 +275,10 @@ final class ReferenceAttention implements Attention {
 
         private record Size(int queries, int keys) {
             static Size of(Plan plan, int sequence, Device device) {
-                // Wide types on a CPU need no kernel for each shape. Other sizes would change the dropout masks of stored runs.
+                // A CPU computes in a wide type, which needs no kernel for each shape. Other sizes would change the dropout masks of stored runs.
                 boolean fine = device.isCpu() && plan.dropout() == 0 && (plan.dtype() == DType.FLOAT64
                         ? plan.ahead(sequence) + plan.length(sequence) <= 8
-                        : plan.dtype() == DType.FLOAT32 && !plan.causal());
+                        : !plan.causal() && (plan.dtype() == DType.FLOAT32 || plan.shape().scores().fuses()));
                 IntUnaryOperator rounded = fine ? rows -> Math.ceilDiv(rows, 8) * 8 : SequenceAttention::roundUp;
                 return new Size(rounded.applyAsInt(plan.length(sequence)),
                         rounded.applyAsInt(plan.ahead(sequence) + plan.length(sequence)));

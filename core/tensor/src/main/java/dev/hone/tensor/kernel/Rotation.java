@@ -21,6 +21,11 @@ public record Rotation(Tensor cosines, Tensor sines, boolean adjacent) {
         return new Rotation(cosines.narrow(0, first, count), sines.narrow(0, first, count), adjacent);
     }
 
+    /** Returns the rotation in at least float32. */
+    Rotation wide() {
+        return new Rotation(cosines.to(cosines.dtype().wide()), sines.to(sines.dtype().wide()), adjacent);
+    }
+
     /** Returns P, the number of complex numbers in a head. */
     int pairs() { return Math.toIntExact(cosines.size(1)); }
 

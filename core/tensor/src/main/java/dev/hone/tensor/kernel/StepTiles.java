@@ -247,14 +247,18 @@ abstract class StepTiles {
                 IntVector right = IntVector.fromArray(INTS, tile, i * HALF_TILE + column + LANES);
                 FloatVector q = FloatVector.broadcast(FLOATS, queries[query + i]);
                 FloatVector r = FloatVector.broadcast(FLOATS, queries[query + size + i]);
-                a = q.fma(even(left), a);
-                b = q.fma(odd(left), b);
-                c = q.fma(even(right), c);
-                d = q.fma(odd(right), d);
-                e = r.fma(even(left), e);
-                f = r.fma(odd(left), f);
-                g = r.fma(even(right), g);
-                h = r.fma(odd(right), h);
+                FloatVector first = even(left);
+                FloatVector second = odd(left);
+                FloatVector third = even(right);
+                FloatVector fourth = odd(right);
+                a = q.fma(first, a);
+                b = q.fma(second, b);
+                c = q.fma(third, c);
+                d = q.fma(fourth, d);
+                e = r.fma(first, e);
+                f = r.fma(second, f);
+                g = r.fma(third, g);
+                h = r.fma(fourth, h);
             }
             a.intoArray(scores, to);
             b.intoArray(scores, to + LANES);
@@ -305,10 +309,12 @@ abstract class StepTiles {
                 int place = line + placeOf(t);
                 FloatVector p = FloatVector.broadcast(FLOATS, scores[place]);
                 FloatVector q = FloatVector.broadcast(FLOATS, scores[room + place]);
-                a = p.fma(even(pairs), a);
-                b = p.fma(odd(pairs), b);
-                c = q.fma(even(pairs), c);
-                d = q.fma(odd(pairs), d);
+                FloatVector first = even(pairs);
+                FloatVector second = odd(pairs);
+                a = p.fma(first, a);
+                b = p.fma(second, b);
+                c = q.fma(first, c);
+                d = q.fma(second, d);
             }
             a.intoArray(results, to);
             b.intoArray(results, to + LANES);

@@ -3,7 +3,7 @@ package dev.hone.tensor.natives;
 import module java.base;
 
 /**
- * The functions of {@code kernels.c} for rows in float32. They take addresses, and widths that are multiples of
+ * The functions of {@code kernels.c} for rows, by default in float32. They take addresses, and widths that are multiples of
  * {@link NativeKernels#lanes}. They check no bounds, so their callers must.
  */
 public final class LayerKernels {
@@ -14,6 +14,8 @@ public final class LayerKernels {
             .ofVoid(Collections.nCopies(9, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new))
             .appendArgumentLayouts(ValueLayout.JAVA_FLOAT));
     private static final MemorySegment SWIGLU = find("swiglu");
+    private static final MemorySegment NARROW_SWIGLU = find("narrow_swiglu");
+    private static final MemorySegment NARROW_SWIGLU_GRADIENT = find("narrow_swiglu_gradient");
     private static final MemorySegment ADD = find("add");
     private static final MemorySegment GELU = find("gelu");
     private static final MemorySegment RMS_NORM = find("rms_norm");
@@ -28,6 +30,16 @@ public final class LayerKernels {
 
     /** y = silu(gate) · up for x = [gate | up]. The width is that of y. */
     public static void swiglu(long x, long y, long rows, long width) { call(SWIGLU, x, y, rows, width, 0, 0, 0); }
+
+    /** As {@link #swiglu}, for rows in bfloat16. */
+    public static void narrowSwiglu(long x, long y, long rows, long width) {
+        call(NARROW_SWIGLU, x, y, rows, width, 0, 0, 0);
+    }
+
+    /** Computes the gradient of x in {@link #narrowSwiglu} from that of y. */
+    public static void narrowSwigluGradient(long x, long byX, long rows, long width, long byY) {
+        call(NARROW_SWIGLU_GRADIENT, x, byX, rows, width, byY, 0, 0);
+    }
 
     /** y = x + other, whose rows are {@code stride} numbers apart. y may be x. */
     public static void add(long x, long y, long rows, long width, long other, long stride) {

@@ -83,6 +83,27 @@ class NativeAttentionTest {
     }
 
     @Test
+    void narrowRowsGetTheRoundedResultsOfFloat32() {
+        for (int seed = 0; seed < 8; seed++) {
+            try (Scope scope = Scope.open()) {
+                Attention.Plan plan = drawnPlan(seed, DType.BFLOAT16);
+                Attention attention = Kernels.of(Device.CPU).attention(plan);
+                assertThat(attention).isInstanceOf(NativeAttention.class);
+                List<Tensor> found = results(attention, plan);
+                UnaryOperator<Tensor> rounded = rows -> rows.to(DType.BFLOAT16).to(DType.FLOAT32);
+                Kernels.Result wide = attention.attend(rounded.apply(random(1, plan.tokens(), plan.shape().width())), CALL);
+                List<Tensor> expected = List.of(wide.value(), wide.gradient()
+                        .apply(rounded.apply(random(2, plan.tokens(), wide.value().size(1)))).getFirst());
+                for (int i = 0; i < 2; i++) {
+                    assertThat(found.get(i).dtype()).isEqualTo(DType.BFLOAT16);
+                    assertThat(found.get(i).to(DType.FLOAT32).toFloats())
+                            .isEqualTo(rounded.apply(expected.get(i)).toFloats());
+                }
+            }
+        }
+    }
+
+    @Test
     void threadsChangeNoBitAndSharingChangesNoOutput() {
         int threads = Engine.threads();
         try (Scope scope = Scope.open()) {
