@@ -9,8 +9,7 @@ public final class Builders {
 
     /** The settings of {@code hone sft}. */
     public static final class Sft extends OfflineBuilder<Sft, Demonstration> implements
-            ObjectiveOptions.Sft<Sft>, MethodOptions.PromptGroup<Sft>, MethodOptions.Rehearsal<Sft>,
-            MethodOptions.Questions<Sft> {
+            ObjectiveOptions.Sft<Sft>, MethodOptions.Rehearsal<Sft>, MethodOptions.Questions<Sft> {
         Sft() { super("sft"); }
     }
 

@@ -7,14 +7,6 @@ import module java.base;
 public final class MethodOptions {
     private MethodOptions() {}
 
-    /** The settings of {@link dev.hone.train.settings.PromptGroupSettings}. */
-    public interface PromptGroup<B> extends Configurable<B> {
-        /** Rows with the same prompt follow each other in groups of up to this size. A step then computes their
-            prompt once, but has fewer prompts. A whole number of at least 1. Default: 1. Key:
-            {@code demonstrations_per_prompt}. */
-        default B demonstrationsPerPrompt(int value) { return with("demonstrations_per_prompt", value); }
-    }
-
     /** The settings of {@link dev.hone.train.settings.RehearsalSettings}. */
     public interface Rehearsal<B> extends Configurable<B> {
         /** Answers of the initial model to unrelated prompts that each step also trains on, so that the model keeps

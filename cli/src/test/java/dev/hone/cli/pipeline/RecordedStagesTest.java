@@ -39,25 +39,6 @@ class RecordedStagesTest {
         assertThat(recorded).hasContent(found.toString());
     }
 
-    @Test
-    void onlyPreferredAnswersAfterDemonstrationsAreGroupedByTheirLongPrompts() throws IOException {
-        String key = " demonstrations_per_prompt=";
-        Files.write(folder.resolve("long.jsonl"),
-                IntStream.range(0, 80)
-                        .mapToObj(
-                                i -> """
-                                        {"prompt": "%d: Say what this text means, which is much longer than each of its answers.", "chosen": "good %d", "rejected": "bad", "completion": "%d"}"""
-                                        .formatted(i / 4, i, i))
-                        .toList());
-        Files.write(folder.resolve("shown.jsonl"), Files.readAllLines(folder.resolve("long.jsonl")).stream()
-                .map(row -> row.replaceFirst("\"chosen.*\"bad\", ", "")).toList());
-        String both = "DIR/long.jsonl --demonstrations DIR/shown.jsonl --chat_template none";
-        assertThat(stages(both).lines().filter(stage -> stage.contains(key))).singleElement().asString()
-                .contains(key + 4, "preferred.jsonl");
-        assertThat(stages(both + " --demonstrations_per_prompt 1")).doesNotContain(key + 4);
-        assertThat(stages("DIR/long.jsonl --chat_template none")).doesNotContain(key);
-    }
-
     private void write(String name, int count, String row) throws IOException {
         Files.write(folder.resolve(name + ".jsonl"),
                 IntStream.range(0, count).mapToObj(i -> row.replace('\'', '"').replace("#", "" + i)).toList());

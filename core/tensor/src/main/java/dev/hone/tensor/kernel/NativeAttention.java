@@ -62,7 +62,8 @@ final class NativeAttention implements Attention {
         Tensor matrix = rows.narrow(0, 0, plan.tokens()).contiguous();
         if (!isMatrix(matrix, plan.tokens(), columns)) {
             throw new IllegalArgumentException(
-                    "attention of " + rows.describe() + ": expected " + columns + " columns in float32 or bfloat16 on the CPU");
+                    "attention of " + rows.describe() + ": expected " + columns
+                            + " columns in float32 or bfloat16 on the CPU");
         }
         return matrix;
     }

@@ -91,7 +91,8 @@ class NativeAttentionTest {
                 assertThat(attention).isInstanceOf(NativeAttention.class);
                 List<Tensor> found = results(attention, plan);
                 UnaryOperator<Tensor> rounded = rows -> rows.to(DType.BFLOAT16).to(DType.FLOAT32);
-                Kernels.Result wide = attention.attend(rounded.apply(random(1, plan.tokens(), plan.shape().width())), CALL);
+                Kernels.Result wide = attention.attend(rounded.apply(random(1, plan.tokens(), plan.shape().width())),
+                        CALL);
                 List<Tensor> expected = List.of(wide.value(), wide.gradient()
                         .apply(rounded.apply(random(2, plan.tokens(), wide.value().size(1)))).getFirst());
                 for (int i = 0; i < 2; i++) {

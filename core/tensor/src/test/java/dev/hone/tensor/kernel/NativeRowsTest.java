@@ -1,6 +1,7 @@
 package dev.hone.tensor.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.tensor.DType;
@@ -10,6 +11,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,22 @@ class NativeRowsTest {
                 FAST.layerNormValue(x, weight, shift, 1e-5).ifPresent(
                         normed -> assertThat(error(normed, Native.layerNorm(x, weight, shift, 1e-5))).isLessThan(3e-6));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 32, 1", "15, 1536, 1", "300, 96, 40"})
+    void narrowSwigluRoundsOnlyItsResults(long rows, long width, double factor) {
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
+        try (Scope scope = Scope.open()) {
+            Tensor x = normal(1, rows, width).mul(factor).to(DType.BFLOAT16);
+            Tensor gradient = normal(2, width / 2, rows).to(DType.BFLOAT16).t();
+            Kernels.Result found = FAST.swiglu(x);
+            Kernels.Result exact = PLAIN.swiglu(x.to(DType.FLOAT32));
+            assertThat(found.value().dtype()).isEqualTo(DType.BFLOAT16);
+            assertThat(error(found.value(), exact.value())).isLessThan(1.0 / 256);
+            assertThat(error(found.gradient().apply(gradient).getFirst(),
+                    exact.gradient().apply(gradient.to(DType.FLOAT32)).getFirst())).isLessThan(1.0 / 256);
         }
     }
 

@@ -165,8 +165,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (demonstrations == 0) { return List.of(stage(SFT).model(base).data(StageRows.PREFERRED).choose(role)); }
         if (preferred == 0) { return List.of(stage(SFT).model(base).data(StageRows.DEMONSTRATIONS).choose(role)); }
         return List.of(stage(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role),
-                stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED)
-                        .choose(new RlhfStage.Sft(demonstrations + preferred, true)));
+                stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED).choose(role));
     }
 
     /** Later rounds pair the last policy with its start, because two samples of a collapsed policy would tie. */

@@ -8,15 +8,10 @@ public sealed interface RlhfStage {
     /** The origin of the settings that Hone has chosen for a stage. */
     String ORIGIN = "chosen by hone rlhf";
 
-    /**
-     * @param rows of the demonstrations and the preferred answers together
-     * @param followsDemonstrations whether an earlier stage has taught the form of the answers
-     */
-    record Sft(int rows, boolean followsDemonstrations) implements RlhfStage {
+    /** @param rows of the demonstrations and the preferred answers together */
+    record Sft(int rows) implements RlhfStage {
         /** After about this many rows, the held-out loss rises again. Few rows follow the usual rules. */
         private static final double SEEN_ROWS = 700;
-
-        public Sft(int rows) { this(rows, false); }
     }
 
     record RewardModel() implements RlhfStage {}
@@ -52,7 +47,7 @@ public sealed interface RlhfStage {
         // An evaluation reads all held-out rows, but the verdict reads only as many as the time allows.
         if (savesEvaluations && given.containsKey(TimeBudget.KEY)) { values.put("eval_strategy", "no"); }
         switch (this) {
-            case Sft(int rows, _) -> {
+            case Sft(int rows) -> {
                 values.put("task_kind", "examples");
                 // The last stage learns from the variety of its samples, which more epochs reduce.
                 int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);

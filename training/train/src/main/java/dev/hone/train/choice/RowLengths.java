@@ -24,7 +24,6 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.settings.PromptGroupSettings;
 import dev.hone.train.settings.ScoreSettings;
 import dev.hone.train.task.DataSample;
 
@@ -73,7 +72,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
                 job.data().packing()
                         ? 0
-                        : shared(units, PromptGroupSettings.of(job)),
+                        : shared(units, job.find(ScoreSettings.class).map(ScoreSettings::rowsPerPrompt).orElse(1)),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
                 job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
                 most(packed, Packed::trained), reasons(data.template(), job.data()),

@@ -36,7 +36,6 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.settings.PromptGroupSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TeacherSettings;
@@ -136,11 +135,6 @@ public final class SettingChoice {
         Optional<RunEstimate> estimate = unlessRefused(() -> {
             RunPlan plan = plan(joined(rules.settings(), ofData));
             LengthRules.Chosen lengths = LengthRules.choose(plan, hardware, given.keySet());
-            // A model that learns the form of its answers from fewer prompts a step was worse.
-            if (stage.orElse(null) instanceof RlhfStage.Sft sft && sft.followsDemonstrations() && hardware.onHost()
-                    && !given.containsKey(PromptGroupSettings.KEY)) {
-                lengths = DemonstrationRules.groupedByPrompt(plan, lengths);
-            }
             ofData.putAll(lengths.settings());
             return new RunEstimate(plan.with(lengths.settings()), hardware, lengths.lengths());
         });

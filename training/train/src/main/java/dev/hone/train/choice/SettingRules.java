@@ -3,7 +3,6 @@ package dev.hone.train.choice;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.train.settings.PromptGroupSettings;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.RunCheck;
 
@@ -31,8 +30,7 @@ final class SettingRules {
             "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",
             "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share",
             "spoiled_pairs",
-            "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, PromptGroupSettings.KEY, REHEARSAL,
-            TeacherRules.HYBRID, SPLIT,
+            "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
             "validation_prompts", "eval_steps", "early_stopping_patience", "kl_discount", BEST, "update_share",
             LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */

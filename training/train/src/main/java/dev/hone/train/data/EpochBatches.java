@@ -90,10 +90,9 @@ public final class EpochBatches implements BatchSource {
         Map<Integer, List<Integer>> open = new HashMap<>(); // a collision only joins two groups
         for (int index : drawn) {
             Example row = rows.get(index);
-            int length = promptLength(row);
-            int prompt = Arrays.hashCode(Arrays.copyOf(row.packed().ids(), length));
+            int prompt = Arrays.hashCode(Arrays.copyOf(row.packed().ids(), row.promptLength()));
             List<Integer> group = open.get(prompt);
-            if (group == null || group.size() == rowsPerPrompt || length == 0) {
+            if (group == null || group.size() == rowsPerPrompt || row.promptLength() == 0) {
                 group = new ArrayList<>();
                 groups.add(group);
                 open.put(prompt, group);
@@ -101,13 +100,6 @@ public final class EpochBatches implements BatchSource {
             group.add(index);
         }
         return groups;
-    }
-
-    /** The prompt of a demonstration ends before its first trained token. */
-    private static int promptLength(Example row) {
-        if (row.packed().sequences() > 1 || !row.numbers().isEmpty()) { return row.promptLength(); }
-        float[] weight = row.packed().weight();
-        return IntStream.range(0, weight.length).filter(i -> weight[i] != 0).findFirst().orElse(0);
     }
 
     public EpochSteps steps() { return new EpochSteps(samples.size(), plan.rowsPerStep(), plan.leastRows()); }

@@ -31,6 +31,9 @@ public final class MemoryFallback {
     /** Applies the limit of the running pass to a further batch of its step. */
     public static Batch limited(Batch batch) { return limited(batch, LIMIT.orElse(Integer.MAX_VALUE)); }
 
+    /** Applies the limit of the running pass to a number of tokens. */
+    public static int limited(int tokens) { return Math.min(tokens, LIMIT.orElse(tokens)); }
+
     private static Batch limited(Batch batch, int limit) {
         return limit == Integer.MAX_VALUE ? batch : batch.limited(limit);
     }

@@ -14,6 +14,13 @@ import dev.hone.train.data.Microbatches;
  * @param weights digests of model folders
  * @param start in rows from files, from which the steps have their current size
  * @param sharesPrefixes false if a version that computed all rows separately began the run
+ * @param plannedTokens of the largest micro-batch in the memory plan
  */
 public record StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
-        DataPosition start, boolean sharesPrefixes) {}
+        DataPosition start, boolean sharesPrefixes, int plannedTokens) {
+    /** A plan whose memory suffices for the limit of a micro-batch. */
+    public StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
+            DataPosition start, boolean sharesPrefixes) {
+        this(microbatches, options, from, to, weights, start, sharesPrefixes, microbatches.tokens());
+    }
+}

@@ -32,6 +32,9 @@ public interface TokenLoss {
     /** Returns metrics that are computed from the mean loss of an evaluation, such as perplexity. */
     default Map<String, Double> derived(double loss) { return Map.of(); }
 
+    /** Whether the loss reads only the logits and the weight of each token, so that its rows can share a pass with others. */
+    default boolean isPerToken() { return false; }
+
     /** Computes the loss of a micro-batch in successive chunks. */
     @FunctionalInterface
     interface Chunks {
@@ -66,6 +69,8 @@ public interface TokenLoss {
                     return new Value(value.detach(), scores.gradient(logProbs.grad(), means.gradOrZeros()));
                 };
             }
+
+            @Override public boolean isPerToken() { return true; }
 
             @Override public Map<String, Double> derived(double loss) { return Map.of("perplexity", Math.exp(loss)); }
         };

@@ -11,7 +11,7 @@ import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.RowsDigest;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.PromptGroupSettings;
+import dev.hone.train.settings.ScoreSettings;
 
 /**
  * Training and evaluation rows in the format of an objective.
@@ -79,7 +79,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         return new EpochBatches(training, order, new EpochBatches.Plan(settings.training().rowsPerStep(),
                 settings.leastRows(), microbatchTokens, settings.data().shuffleDataset(), settings.training().seed(),
                 sharing, start),
-                columns, end).grouping(PromptGroupSettings.of(settings));
+                columns, end).grouping(settings.find(ScoreSettings.class).map(ScoreSettings::rowsPerPrompt).orElse(1));
     }
 
     /** Creates a training on these rows, with an evaluation on the held-out rows. */

@@ -48,10 +48,21 @@ public record ForecastSpeed(double products, double efficiency, double reading, 
     }
 
     private static ForecastSpeed measure(DType dtype, Device device) {
-        return new ForecastSpeed(SelfTest.rate(dtype, device, TIME) * 1e9, device.isCpu() ? REACHED : REACHED_BY_GPU,
+        double rate = SelfTest.rate(dtype, device, TIME);
+        double efficiency = !device.isCpu()
+                ? REACHED_BY_GPU
+                : dtype == dtype.wide() ? REACHED : narrowEfficiency(rate / SelfTest.rate(DType.FLOAT32, device, TIME));
+        return new ForecastSpeed(rate * 1e9, efficiency,
                 SelfTest.reading(dtype, device, TIME) * 1e9,
                 "measured now in " + dtype.name().toLowerCase(Locale.ROOT));
     }
+
+    /**
+     * The efficiency of a CPU in a 16-bit type. The work beside the products only halves, like its bytes.
+     *
+     * @param speedup of the products over float32
+     */
+    static double narrowEfficiency(double speedup) { return 1 / (1 + (1 / REACHED - 1) / 2 * speedup); }
 
     /** Operations per second that a step is expected to reach. */
     double reached() { return products * efficiency; }

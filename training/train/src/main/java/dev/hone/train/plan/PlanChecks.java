@@ -19,7 +19,6 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.PromptGroupSettings;
 import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
@@ -32,7 +31,7 @@ record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradie
     /** @throws ConfigException with all conflicts */
     static void require(RunPlan plan) {
         List<Problem> problems = problems(() -> requireReference(plan), () -> requireUpdateShare(plan.settings()),
-                () -> requireRehearsal(plan.settings()), () -> requirePromptGroups(plan.settings()));
+                () -> requireRehearsal(plan.settings()));
         plan.online().ifPresent(online -> {
             PlanChecks checks = new PlanChecks(plan.settings(), online, online.gradient());
             RewardPlan rewards = online.rewards();
@@ -84,15 +83,6 @@ record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradie
                 .forEach(limit -> checks.require(false, "update_share", share, "1 with " + limit.title()));
         checks.require(!share.equals("auto") || settings.run().hasVerdict(), "update_share", share,
                 "a number if the verdict is off", "auto needs the measurements of the verdict.").done();
-    }
-
-    private static void requirePromptGroups(JobSettings settings) {
-        settings.find(PromptGroupSettings.class).map(PromptGroupSettings::demonstrationsPerPrompt)
-                .ifPresent(rows -> new Checks()
-                        .require(rows == 1 || !settings.data().packing() && !settings.data().hasStreams(),
-                                PromptGroupSettings.KEY,
-                                rows, "1 with packing or a stream", "They decide which rows are in a step.")
-                        .done());
     }
 
     private static void requireRehearsal(JobSettings settings) {

@@ -118,7 +118,7 @@ final class JobRun implements Run, AutoCloseable {
         steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
                 resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
-                runIdentity.sharesPrefixes().orElse(false)));
+                runIdentity.sharesPrefixes().orElse(false), memory.stepTokens()));
         return steps();
     }
 

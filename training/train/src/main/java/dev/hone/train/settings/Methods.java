@@ -44,7 +44,7 @@ public final class Methods {
         Class<? extends Record> objective = entry.type();
         Class<? extends Record> questions = ComparisonSettings.Questions.class;
         return switch (entry.kind()) {
-            case DEMONSTRATIONS -> List.of(objective, PromptGroupSettings.class, RehearsalSettings.class, questions);
+            case DEMONSTRATIONS -> List.of(objective, RehearsalSettings.class, questions);
             case DISTILLATION -> List.of(objective, TeacherSettings.class, TeacherServer.class, questions);
             case PAIRS ->
                 List.of(LabelledSettings.class, objective, ImitationSettings.class, ReferenceSettings.class,

@@ -24,9 +24,15 @@ import dev.hone.train.loop.TrainStep;
  * @param method the step of the run's method
  * @param demonstrations batches for {@code imitation}
  * @param imitation trains on demonstrations; its loss includes the weight of the mix
+ * @param joinedTokens the most tokens of a pass that has the rows of both steps
  */
 public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation,
-        Mix mix) implements TrainStep {
+        Mix mix, int joinedTokens) implements TrainStep {
+    /** A step whose demonstrations always have their own pass. */
+    public MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, Mix mix) {
+        this(method, demonstrations, imitation, mix, 0);
+    }
+
     /** The source of the demonstrations. */
     public enum Kind {
         /** The user's demonstrations (PPO-ptx). Their loss is a part of the step's loss. */
@@ -44,15 +50,23 @@ public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep 
         EpochBatches batches = new EpochBatches(mix.rows(), mix.order(), new EpochBatches.Plan(mix.rowsPerStep(), 1,
                 steps.microbatches().tokens(), true, seed, mix.sharing(), DataPosition.START), RowColumns.NONE,
                 Long.MAX_VALUE);
+        // In a wide type, the products take most of a pass's time, and stored runs must keep their rounding.
+        int joined = policy.dtype() == policy.dtype().wide() ? 0 : steps.plannedTokens();
         return new MixedStep(method, batches,
-                new TokenStep(policy, inputs -> likelihood.compute(inputs).mul(mix.weight()), steps.options()), mix);
+                new TokenStep(policy, inputs -> likelihood.compute(inputs).mul(mix.weight()), steps.options()), mix,
+                joined);
     }
 
     @Override public Result train(Batch batch, long seed, long step) {
-        Result result = method.train(batch, seed, step);
         Batch demonstrationBatch = MemoryFallback
                 .limited(demonstrations.batch(step).among(batch.ranks(), batch.gradients()));
-        double loss = imitation.train(demonstrationBatch, seed, step).loss();
+        Optional<List<Result>> joined = method instanceof TokenStep first && imitation instanceof TokenStep second
+                ? first.trainWith(batch, second, demonstrationBatch, MemoryFallback.limited(joinedTokens), seed, step)
+                : Optional.empty();
+        List<Result> results = joined.orElseGet(
+                () -> List.of(method.train(batch, seed, step), imitation.train(demonstrationBatch, seed, step)));
+        Result result = results.getFirst();
+        double loss = results.getLast().loss();
         boolean ptx = mix.kind() == Kind.PTX;
         return new Result(result.loss() + (ptx ? loss : 0), result.metrics())
                 .plus(MetricTotals.mean(ptx ? "ptx_loss" : "rehearsal_loss", loss / mix.weight(), 1));
