@@ -16,13 +16,12 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import dev.hone.train.optim.GradientSum;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TokenStepTest {
     private static final Sft LIKELIHOOD = new Sft(Sft.LossType.NLL, 0);
 
-    @AutoClose
     private final Decoder policy = Decoder.load(RecipeRuns.POLICY, DType.FLOAT64, Device.CPU);
     private final TokenStep step = new TokenStep(policy, LIKELIHOOD, ForwardOptions.PLAIN);
     private final TokenStep other = new TokenStep(policy, inputs -> LIKELIHOOD.compute(inputs).mul(0.3),
@@ -30,6 +29,9 @@ class TokenStepTest {
     private final Batch batch = batch(List.of(List.of(row(5, 6, 7, 8, 9), row(5, 6, 10, 11))));
     /** Its first row begins like those of the other batch, also in trained tokens. */
     private final Batch others = batch(List.of(List.of(row(5, 6, 7, 12), row(4, 13, 14, 15, 16, 17))));
+
+    @AfterEach
+    void close() { policy.close(); }
 
     private static Example row(int... ids) {
         return new Example(Example.of(Arrays.copyOf(ids, 2), List.of(Arrays.copyOfRange(ids, 2, ids.length))).packed());
