@@ -33,6 +33,7 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.tensor.ComputeDType;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -303,7 +304,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             int maxLength,
             @Setting(value = "4096", min = 1, doc = "Tokens per forward pass.")
             int microbatchTokens,
-            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.")
+            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device, but fp32 on a"
+                    + " CPU if the policy trains in fp32.")
             ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto (in a training, the policy's), cpu, cuda or cuda:N.")
             String device,
@@ -361,15 +363,23 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         }
 
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
-        @Override public ModelReward open() { return open(place()); }
+        @Override public ModelReward open() { return open(place(), dtype); }
 
         /** Shares the policy's base weights, in their number type, if this model is an adapter on the same base. */
         @Override public ModelReward open(Models.Resident policy) {
-            return shares(policy) ? opened(() -> Models.reward(path, policy)) : open(place(policy));
+            return shares(policy) ? opened(() -> Models.reward(path, policy)) : open(place(policy), type(policy));
         }
 
-        private ModelReward open(Device on) {
-            return opened(() -> Models.reward(path, DTypeChoice.type(dtype, path, on), on, quantisation));
+        private ModelReward open(Device on, ComputeDType type) {
+            return opened(() -> Models.reward(path, DTypeChoice.type(type, path, on), on, quantisation));
+        }
+
+        /** A training in a wide type must get the same rewards on every processor, with or without bf16. */
+        private ComputeDType type(Models.Resident policy) {
+            DType ofPolicy = policy.model().dtype();
+            return dtype == ComputeDType.AUTO && place(policy).isCpu() && ofPolicy == ofPolicy.wide()
+                    ? ComputeDType.FP32
+                    : dtype;
         }
 
         /** The default is the policy's device, so that the ranks of a host do not all use its first GPU. */
@@ -392,7 +402,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return !Files.isDirectory(path) || shares(policy)
                     ? 0
                     : ParameterCount.of(HubConfig.read(AdapterFolder.weights(path))).parameters()
-                            * DTypeChoice.type(dtype, path, place(policy)).bytes();
+                            * DTypeChoice.type(type(policy), path, place(policy)).bytes();
         }
 
         private ModelReward opened(Supplier<RewardModel> weights) {
