@@ -18,7 +18,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Repeats the tests of kernels in JVMs with the other vector widths and variants of the C kernels, and without the Vector
- * API. Vectors of 16 floats are emulated, so every machine covers them.
+ * API. A processor without AVX-512 BF16 emulates it, so every machine covers it.
  */
 @Tag("slow")
 class VectorWidthsTest {
@@ -34,9 +34,11 @@ class VectorWidthsTest {
         Stream<String> variants = KernelSets.all().keySet().stream()
                 .filter(name -> !name.equals(NativeKernels.choice().text()) && !name.equals(KernelSets.EMULATED))
                 .map(name -> VECTORS + "-XX:UseAVX=" + (name.equals("avx2") ? 2 : 3) + " -Dhone.kernels=" + name);
-        return Stream.concat(variants,
-                Stream.of("-Dhone.kernels=native", VECTORS + "-XX:MaxVectorSize=16 -Dhone.kernels=java",
-                        VECTORS + "-Dhone.kernels=" + KernelSets.EMULATED));
+        Stream<String> emulated = Stream.of(VECTORS + "-Dhone.kernels=" + KernelSets.EMULATED)
+                .filter(_ -> !KernelSets.all().containsKey("avx512bf16"));
+        return Stream.of(variants, emulated,
+                Stream.of("-Dhone.kernels=native", VECTORS + "-XX:MaxVectorSize=16 -Dhone.kernels=java"))
+                .flatMap(options -> options);
     }
 
     @ParameterizedTest

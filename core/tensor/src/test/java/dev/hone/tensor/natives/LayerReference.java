@@ -12,6 +12,7 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
 
     void check() {
         rowFunctions();
+        narrowSwiglu();
         attend();
         causal();
         for (int group : new int[]{1, 5}) { tile(group); }
@@ -48,6 +49,48 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         x[1] = Float.NEGATIVE_INFINITY;
         NativeKernels.Exponentials.write(x, 1, powers, 0, powers.length, 4, 0.5f);
         buffers.compare("exp", MemorySegment.ofArray(powers), TOLERANCE, i -> Math.exp((x[i + 1] - 4) * 0.5));
+    }
+
+    private void narrowSwiglu() {
+        float[] x = narrowNumbers(2 * rows * width);
+        float[] by = narrowNumbers(rows * width);
+        IntToDoubleFunction sigmoid = gate -> 1 / (1 + Math.exp(-x[gate]));
+        compareNarrow("narrow_swiglu", by.length, y -> LayerKernels.narrowSwiglu(narrow(x), y, rows, width), i -> {
+            int gate = i + i / width * width;
+            return x[gate] * sigmoid.applyAsDouble(gate) * x[gate + width];
+        });
+        compareNarrow("narrow_swiglu_gradient", x.length,
+                byX -> LayerKernels.narrowSwigluGradient(narrow(x), byX, rows, width, narrow(by)), i -> {
+                    int output = i / (2 * width) * width + i % width;
+                    int gate = output + output / width * width;
+                    double share = sigmoid.applyAsDouble(gate);
+                    return by[output] * share * (i == gate ? x[gate + width] * (1 + x[gate] * (1 - share)) : x[gate]);
+                });
+    }
+
+    /** Numbers that bfloat16 holds exactly. */
+    private float[] narrowNumbers(int count) {
+        float[] values = buffers.numbers(count);
+        for (int i = 0; i < count; i++) { values[i] = Float.intBitsToFloat(Float.floatToIntBits(values[i]) & ~0xffff); }
+        return values;
+    }
+
+    private long narrow(float[] values) {
+        MemorySegment memory = buffers.allocate(2L * values.length);
+        for (int i = 0; i < values.length; i++) {
+            memory.setAtIndex(ValueLayout.JAVA_SHORT, i, (short) (Float.floatToIntBits(values[i]) >> 16));
+        }
+        return memory.address();
+    }
+
+    private void compareNarrow(String kernel, int count, LongConsumer run, IntToDoubleFunction reference) {
+        MemorySegment y = buffers.allocate(2L * count);
+        run.accept(y.address());
+        float[] found = new float[count];
+        for (int i = 0; i < count; i++) {
+            found[i] = Float.intBitsToFloat(y.getAtIndex(ValueLayout.JAVA_SHORT, i) << 16);
+        }
+        buffers.compare(kernel, MemorySegment.ofArray(found), 1.0 / 256, reference);
     }
 
     /** Φ by its power series. */

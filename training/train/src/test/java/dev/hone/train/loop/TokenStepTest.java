@@ -17,18 +17,27 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import dev.hone.train.optim.GradientSum;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TokenStepTest {
     private static final Sft LIKELIHOOD = new Sft(Sft.LossType.NLL, 0);
 
-    private final Decoder policy = Decoder.load(RecipeRuns.POLICY, DType.FLOAT64, Device.CPU);
-    private final TokenStep step = new TokenStep(policy, LIKELIHOOD, ForwardOptions.PLAIN);
-    private final TokenStep other = new TokenStep(policy, inputs -> LIKELIHOOD.compute(inputs).mul(0.3),
-            ForwardOptions.PLAIN);
-    private final Batch batch = batch(List.of(List.of(row(5, 6, 7, 8, 9), row(5, 6, 10, 11))));
+    private Decoder policy;
+    private TokenStep step;
+    private TokenStep other;
+    private Batch batch;
     /** Its first row begins like those of the other batch, also in trained tokens. */
-    private final Batch others = batch(List.of(List.of(row(5, 6, 7, 12), row(4, 13, 14, 15, 16, 17))));
+    private Batch others;
+
+    @BeforeEach
+    void open() {
+        policy = Decoder.load(RecipeRuns.POLICY, DType.FLOAT64, Device.CPU);
+        step = new TokenStep(policy, LIKELIHOOD, ForwardOptions.PLAIN);
+        other = new TokenStep(policy, inputs -> LIKELIHOOD.compute(inputs).mul(0.3), ForwardOptions.PLAIN);
+        batch = batch(List.of(List.of(row(5, 6, 7, 8, 9), row(5, 6, 10, 11))));
+        others = batch(List.of(List.of(row(5, 6, 7, 12), row(4, 13, 14, 15, 16, 17))));
+    }
 
     @AfterEach
     void close() { policy.close(); }

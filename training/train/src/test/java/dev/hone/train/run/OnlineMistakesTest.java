@@ -96,8 +96,9 @@ class OnlineMistakesTest {
 
     @Test
     void oneAnswerThatHangsIsLeftOut() {
+        AtomicBoolean first = new AtomicBoolean(true);
         grpo(input -> {
-            if (input.sample() == 1) {
+            if (input.sample() == 1 && first.getAndSet(false)) {
                 try {
                     Thread.sleep(60_000);
                 } catch (InterruptedException e) {
@@ -107,7 +108,7 @@ class OnlineMistakesTest {
             return OnlineRuns.EVEN.score(input);
         }, "--reward_timeout", "3");
         finite();
-        assertThat(runs.history("run").curve("rewards/own/unusable").ys()).containsOnly(2.0);
+        assertThat(runs.history("run").curve("rewards/own/unusable").ys()).containsExactly(1, 0, 0);
     }
 
     @Test

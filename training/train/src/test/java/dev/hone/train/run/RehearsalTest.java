@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.config.io.JarFiles;
@@ -75,6 +76,21 @@ class RehearsalTest {
         run(method, method, runs.data(data), flags + " --resume true");
         assertThat(runs.told().toString()).contains("resuming after step 2");
         assertThat(weights).hasBinaryContent(unbroken);
+    }
+
+    /** In bf16, the rehearsed rows share the pass of the others. Micro-batches of one row prevent that. */
+    @Test
+    void oneNarrowPassGivesTheLossesOfSeparateOnes() {
+        Path task = runs.write("lengths", IntStream.range(0, 16)
+                .mapToObj(i -> row("Item " + i, " in stock".repeat(i == 15 ? 12 : 1))).toList());
+        String flags = "--dtype bf16 --max_steps 2 --shuffle_dataset false --rehearsal_rows 2 --rehearsal_coef 3";
+        run("sft", "joined", task, flags);
+        run("sft", "separate", task, flags + " --microbatch_tokens 1");
+        for (String metric : List.of("loss", "rehearsal_loss", "mean_token_accuracy", "grad_norm")) {
+            double[] expected = runs.history("separate").curve(metric).ys();
+            assertThat(runs.history("joined").curve(metric).ys()).as(metric).hasSize(2)
+                    .containsExactly(expected, within(0.01 + 0.02 * expected[0]));
+        }
     }
 
     @Test
