@@ -18,8 +18,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>
-    <!-- The default young generation is collected thousands of times. -->
-    <argLine>-Xms1g -Xmn700m</argLine>
   </properties>
 
   <dependencies>
@@ -84,7 +82,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- The classes that often wait then come earlier, while CI's background tests can use their core. -->
+        <!-- The classes that often wait then come early, while the null GPU's tests can use their core. -->
         <configuration><runOrder>reversealphabetical</runOrder></configuration>
       </plugin>
       <plugin>
