@@ -72,7 +72,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
                 job.data().packing()
                         ? 0
-                        : shared(units, job.find(ScoreSettings.class).map(ScoreSettings::rowsPerPrompt).orElse(1)),
+                        : shared(units, ScoreSettings.rowsPerPrompt(job)),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
                 job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
                 most(packed, Packed::trained), reasons(data.template(), job.data()),

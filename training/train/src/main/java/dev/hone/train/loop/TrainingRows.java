@@ -79,7 +79,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         return new EpochBatches(training, order, new EpochBatches.Plan(settings.training().rowsPerStep(),
                 settings.leastRows(), microbatchTokens, settings.data().shuffleDataset(), settings.training().seed(),
                 sharing, start),
-                columns, end).grouping(settings.find(ScoreSettings.class).map(ScoreSettings::rowsPerPrompt).orElse(1));
+                columns, end).grouping(ScoreSettings.rowsPerPrompt(settings));
     }
 
     /** Creates a training on these rows, with an evaluation on the held-out rows. */

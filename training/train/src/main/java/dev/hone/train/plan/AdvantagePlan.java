@@ -38,6 +38,17 @@ public record AdvantagePlan(RewardShaping shaping, KlController kl, Advantage ad
                 && relative.multiObjectiveAggregation() == GroupRelative.Aggregation.NORMALIZE_THEN_SUM;
     }
 
+    /**
+     * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
+     * them, or if a shared critic needs the forward pass, too. It also does if the sampler computes differently, and
+     * the KL penalty would carry this difference into the rewards. Otherwise the log-probs of the sampler are used.
+     *
+     * @param steps that train on one generation
+     */
+    public boolean readsAgain(long steps, boolean samplerDiffers, boolean sharedCritic) {
+        return steps > 1 || searches || samplerDiffers && kl.beta() != 0 || sharedCritic;
+    }
+
     static AdvantagePlan of(JobSettings settings, Advantage advantage, Optional<KlSettings> kl, RewardPlan rewards) {
         Optional<Double> price = rewards.costSettings().flatMap(CostSettings::costPenalty);
         RewardShaping shaping = settings.find(RewardShaping.class).orElseGet(() -> new RewardShaping(KlEstimator.K1,

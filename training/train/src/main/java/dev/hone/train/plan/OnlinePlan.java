@@ -45,11 +45,13 @@ public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Sou
         REMOTE
     }
 
-    /** Whether the settings leave no reason for the policy to read its completions again before it trains on them. */
+    /**
+     * Whether the policy surely does not read its completions again. The models are not loaded yet, so this assumes
+     * that the sampler computes differently and that a critic is shared.
+     */
     boolean keepsSampledLogProbs() {
-        return rollouts.steps() == 1 && gradient
-                .filter(each -> each.critic().isEmpty() && each.kl().isEmpty() && each.onPolicyReason().isEmpty())
-                .isPresent();
+        return gradient.flatMap(each -> each.advantages()
+                .filter(method -> !method.readsAgain(rollouts.steps(), true, each.critic().isPresent()))).isPresent();
     }
 
     static OnlinePlan of(JobSettings settings, MethodKind kind, RolloutSettings chosen, ProgramInputs program) {

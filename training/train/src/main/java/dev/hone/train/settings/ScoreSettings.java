@@ -83,6 +83,12 @@ public record ScoreSettings(
         return changes.containsKey(ScorerInput.REASONING) ? reading : reading.ofAnswers();
     }
 
+    /** The size of a run's groups of rows with one prompt; 1 for a method without a score head. */
+    @Internal
+    public static int rowsPerPrompt(JobSettings settings) {
+        return settings.find(ScoreSettings.class).map(score -> score.rowsPerPrompt).orElse(1);
+    }
+
     /** Whether a setting applies only to a classifier. */
     @Internal
     public boolean needsClasses() {

@@ -143,15 +143,9 @@ public final class AdvantageMaker implements ExperienceMaker {
                         .with(Column.WHOLE, whole);
     }
 
-    /**
-     * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
-     * them, or if a shared critic needs the forward pass, too. It also does if the sampler computes differently, and
-     * the KL penalty would carry this difference into the rewards. Otherwise the log-probs of the sampler are used.
-     */
     private boolean readsAgain() {
-        boolean samplerDiffers = corrections.offPolicy() || !model.policy().quantised().isEmpty();
-        return rollouts.steps() > 1 || method.searches() || samplerDiffers && method.kl().beta() != 0
-                || model.critics().stream().anyMatch(critic -> critic.model().isEmpty());
+        return method.readsAgain(rollouts.steps(), corrections.offPolicy() || !model.policy().quantised().isEmpty(),
+                model.critics().stream().anyMatch(critic -> critic.model().isEmpty()));
     }
 
     /** The column with the log-probs before the first step. */
