@@ -18,6 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>
+    <hone.forks>3</hone.forks>
   </properties>
 
   <dependencies>
