@@ -11,23 +11,24 @@ enum {
     BLOCK = 8    /* queries of an encoder that are computed together */
 };
 
-/* Attention to a tile of a float32 cache. It adds in the order of StepTiles.java and gives the same bits. */
+/* Attention to a tile of a cache in float32 or bfloat16. It adds in the order of StepTiles.java and gives the same bits. */
 
 /* Prefetches four vectors, unless there is no next tile. */
-INLINE void prefetch_four(const float *next, long first) {
-    UNROLLED for (long bytes = 0; next && bytes < 16 * LANES; bytes += LINE) prefetch(next, 4 * first + bytes);
+INLINE void prefetch_four(const int narrow, const char *next, long first) {
+    const long size = narrow ? 2 : 4;
+    UNROLLED for (long bytes = 0; next && bytes < 4 * size * LANES; bytes += LINE) prefetch(next, size * first + bytes);
 }
 
-INLINE void score(const int count, const float *keys, long size, const float *queries, float *scores, long room,
-                  const float *next, long tokens) {
+INLINE void score(const int narrow, const int count, const char *keys, long size, const float *queries, float *scores,
+                  long room, const char *next, long tokens) {
     for (long column = 0; column < tokens; column += 4 * LANES) {
         floats sums[QUERIES][4];
         UNROLLED for (int n = 0; n < 4 * count; n++) sums[n / 4][n % 4] = all(0);
         for (long i = 0; i < size; i++) {
-            const floats *four = (const floats *)(keys + i * TOKENS + column);
-            prefetch_four(next, column * size + i * 4 * LANES);
+            prefetch_four(narrow, next, column * size + i * 4 * LANES);
             UNROLLED for (int n = 0; n < 4 * count; n++) {
-                sums[n / 4][n % 4] = fused(all(queries[n / 4 * size + i]), four[n % 4], sums[n / 4][n % 4]);
+                const floats key = load(narrow, keys, i * TOKENS + column + n % 4 * LANES);
+                sums[n / 4][n % 4] = fused(all(queries[n / 4 * size + i]), key, sums[n / 4][n % 4]);
             }
         }
         UNROLLED for (int n = 0; n < 4 * count; n++) {
@@ -36,34 +37,39 @@ INLINE void score(const int count, const float *keys, long size, const float *qu
     }
 }
 
-void hone_score(const float *keys, long size, long tokens, const float *queries, long group, float *scores, long at,
-                long room, const float *next) {
+INLINE void score_group(const int narrow, const char *keys, long size, long tokens, const float *queries, long group,
+                        float *scores, long room, const char *next) {
     for (long q = 0; q < group; q += QUERIES, next = 0) {
         const float *own = queries + q * size;
-        float *into = scores + q * room + at;
-        if (group - q >= 3) score(3, keys, size, own, into, room, next, tokens);
-        else if (group - q == 2) score(2, keys, size, own, into, room, next, tokens);
-        else score(1, keys, size, own, into, room, next, tokens);
+        if (group - q >= 3) score(narrow, 3, keys, size, own, scores + q * room, room, next, tokens);
+        else if (group - q == 2) score(narrow, 2, keys, size, own, scores + q * room, room, next, tokens);
+        else score(narrow, 1, keys, size, own, scores + q * room, room, next, tokens);
     }
 }
 
-INLINE void mix(const int count, const float *values, long size, const float *scores, long room, float *results,
-                const float *next, long tokens) {
+void hone_score(const char *keys, long size, long tokens, const float *queries, long group, float *scores, long at,
+                long room, const char *next, long narrow) {
+    if (narrow) score_group(1, keys, size, tokens, queries, group, scores + at, room, next);
+    else score_group(0, keys, size, tokens, queries, group, scores + at, room, next);
+}
+
+INLINE void mix(const int narrow, const int count, const char *values, long size, const float *scores, long room,
+                float *results, const char *next, long tokens) {
     for (long column = 0; column < size; column += LANES) {
         floats sums[QUERIES][4];
         UNROLLED for (int n = 0; n < 4 * count; n++) sums[n / 4][n % 4] = all(0);
         UNROLLED for (int q = 0; q < count; q++) sums[q][0] = *(floats *)(results + q * size + column);
         long t = 0;
         for (; t + 3 < tokens; t += 4) {
-            prefetch_four(next, column * TOKENS + t * LANES);
+            prefetch_four(narrow, next, column * TOKENS + t * LANES);
             UNROLLED for (int n = 0; n < 4 * count; n++) {
                 const int q = n % count, k = n / count;
-                floats value = *(const floats *)(values + (t + k) * size + column);
+                floats value = load(narrow, values, (t + k) * size + column);
                 sums[q][k] = fused(all(scores[q * room + t + k]), value, sums[q][k]);
             }
         }
         for (; t < tokens; t++) {
-            floats value = *(const floats *)(values + t * size + column);
+            floats value = load(narrow, values, t * size + column);
             UNROLLED for (int q = 0; q < count; q++) sums[q][0] = fused(all(scores[q * room + t]), value, sums[q][0]);
         }
         UNROLLED for (int q = 0; q < count; q++) {
@@ -72,15 +78,20 @@ INLINE void mix(const int count, const float *values, long size, const float *sc
     }
 }
 
-void hone_mix(const float *values, long size, long tokens, const float *scores, long group, float *results, long from,
-              long room, long into, const float *next) {
+INLINE void mix_group(const int narrow, const char *values, long size, long tokens, const float *scores, long group,
+                      float *results, long room, const char *next) {
     for (long q = 0; q < group; q += QUERIES, next = 0) {
-        const float *own = scores + q * room + from;
-        float *sums = results + into + q * size;
-        if (group - q >= 3) mix(3, values, size, own, room, sums, next, tokens);
-        else if (group - q == 2) mix(2, values, size, own, room, sums, next, tokens);
-        else mix(1, values, size, own, room, sums, next, tokens);
+        const float *own = scores + q * room;
+        if (group - q >= 3) mix(narrow, 3, values, size, own, room, results + q * size, next, tokens);
+        else if (group - q == 2) mix(narrow, 2, values, size, own, room, results + q * size, next, tokens);
+        else mix(narrow, 1, values, size, own, room, results + q * size, next, tokens);
     }
+}
+
+void hone_mix(const char *values, long size, long tokens, const float *scores, long group, float *results, long from,
+              long room, long into, const char *next, long narrow) {
+    if (narrow) mix_group(1, values, size, tokens, scores + from, group, results + into, room, next);
+    else mix_group(0, values, size, tokens, scores + from, group, results + into, room, next);
 }
 
 void hone_exp(const float *scores, long from, float *into, long to, long count, float shift, float factor) {
@@ -109,11 +120,6 @@ void hone_swiglu(const floats *x, floats *y, long rows, long width) {
         for (long i = 0; i < count; i++) y[i] = x[i] / (1.f + exponential(-x[i])) * x[count + i];
     }
 }
-
-typedef uint16_t bfloats __attribute__((vector_size(2 * LANES), aligned(1), may_alias));
-
-INLINE floats widened(bfloats x) { return (floats)(__builtin_convertvector(x, ints) << 16); }
-INLINE bfloats narrowed(floats x) { return __builtin_convertvector(to_bfloat16((ints)x) >> 16, bfloats); }
 
 void hone_narrow_swiglu(const bfloats *x, bfloats *y, long rows, long width) {
     const long count = width / LANES;
@@ -155,14 +161,26 @@ void hone_gelu(const floats *x, floats *y, long rows, long width) {
     }
 }
 
-void hone_rms_norm(const floats *x, floats *y, long rows, long width, const floats *weight, float *inverses, float epsilon) {
-    const long count = width / LANES;
-    for (long row = 0; row < rows; row++, x += count, y += count) {
+INLINE void rms_norm(const int narrow, const char *x, char *y, long rows, long width, const char *weight, float *inverses,
+                     float epsilon) {
+    for (long row = 0, first = 0; row < rows; row++, first += width) {
         floats squares = all(0);
-        for (long i = 0; i < count; i++) squares = fused(x[i], x[i], squares);
+        for (long i = first; i < first + width; i += LANES) squares = fused(load(narrow, x, i), load(narrow, x, i), squares);
         inverses[row] = inverse_root(total(squares) / width + epsilon);
-        for (long i = 0; i < count; i++) y[i] = x[i] * inverses[row] * weight[i];
+        for (long i = first; i < first + width; i += LANES) {
+            const floats result = load(narrow, x, i) * inverses[row] * load(narrow, weight, i - first);
+            if (narrow) *(bfloats *)(y + 2 * i) = narrowed(result);
+            else *(floats *)(y + 4 * i) = result;
+        }
     }
+}
+
+void hone_rms_norm(const char *x, char *y, long rows, long width, const char *weight, float *inverses, float epsilon) {
+    rms_norm(0, x, y, rows, width, weight, inverses, epsilon);
+}
+
+void hone_narrow_rms_norm(const char *x, char *y, long rows, long width, const char *weight, float *inverses, float epsilon) {
+    rms_norm(1, x, y, rows, width, weight, inverses, epsilon);
 }
 
 /* The bias may be null. */

@@ -30,10 +30,6 @@ typedef struct {
     float unit;                /* the value of the integer 1 */
 } Matrix;
 
-#if HAS_BF16
-const char hone_has_bfloat16 = 1;
-#endif
-
 /* Reading weights. */
 
 /* LANES outputs of a tile. */
@@ -181,7 +177,6 @@ static void widen_rows(const Matrix *m, const char *data, long output, long inpu
 /* Packing, as in TileWriter.java. A source has floating-point numbers or Q8_0 blocks, in rows without padding. */
 
 typedef uint32_t any_word __attribute__((aligned(1), may_alias));
-typedef uint16_t any_half __attribute__((aligned(1), may_alias));
 
 /* Packs `count` rows into a tile. Returns the carries of Encoding.areFinite. */
 INLINE uint32_t pack_tile(const int blocks, const Matrix *m, const char *rows, long count, uint32_t mask, char *tile) {
@@ -220,14 +215,13 @@ void hone_pack(const Matrix *m, char *data, const char *source, long from, long 
 }
 
 void hone_rows(const Matrix *m, const char *data, long output, long narrow, char *to) {
-    typedef int16_t narrow_vector __attribute__((vector_size(2 * LANES), aligned(1), may_alias));
     float square[TILE * UNIT] __attribute__((aligned(LINE)));
     for (long input = 0; input < m->inputs; input += UNIT) {
         widen_rows(m, data, output, input, square, UNIT);
         for (long i = 0; i < TILE * UNIT; i += LANES) {
             const long place = i / UNIT * m->inputs + input + i % UNIT;
             const ints wide = *(ints *)(square + i);
-            if (narrow) *(narrow_vector *)(to + 2 * place) = __builtin_convertvector(to_bfloat16(wide) >> 16, narrow_vector);
+            if (narrow) *(bfloats *)(to + 2 * place) = narrowed((floats)wide);
             else *(ints *)(to + 4 * place) = wide;
         }
     }
@@ -400,6 +394,45 @@ void hone_direct(const Matrix *m, const char *data, const float *x, long rows, f
         else direct_blocks(FLOAT32, m, data, x, rows, y, stride, from, end, adds);
     }
 }
+
+/* Products of few rows with weights, both in bfloat16. A word holds two inputs. Only the result is rounded. */
+
+#if HAS_BF16
+INLINE void narrow_direct(const int block, const Matrix *m, const char *data, const word *x, long rows, any_half *y,
+                          long stride, long column, long end, long adds) {
+    const char *tiles[2] = {strip(m, data, column).tile, strip(m, data, column + LANES).tile};
+    const long pairs = m->inputs / 2, pace = 2 * LINE / ((rows + block - 1) / block);
+    for (long row = 0, ahead = 2 * m->tile_bytes; row < rows; row += block) {
+        const word *lines[DIRECT_ROWS];
+        floats sums[2 * DIRECT_ROWS], results[2 * DIRECT_ROWS];
+        UNROLLED for (int r = 0; r < block; r++) lines[r] = x + least(row + r, rows - 1) * pairs;
+        UNROLLED for (int i = 0; i < 2 * block; i++) sums[i] = all(0);
+        for (long pair = 0; pair < pairs; pair++, ahead += pace) {
+            UNROLLED for (int h = 0; h < 2; h++) {
+                const ints weights = *(const ints *)(tiles[h] + pair * LINE);
+                prefetch(tiles[0], ahead + h * LINE);
+                UNROLLED for (int r = 0; r < block; r++) sums[2 * r + h] = dot_bfloat16(sums[2 * r + h], all_words(lines[r][pair]), weights);
+            }
+        }
+        UNROLLED for (int i = 0; i < 2 * block; i++) results[i] = sums[i];
+        for (long i = 0; i < 2 * least(block, rows - row); i++) {
+            const long first = column + i % 2 * LANES;
+            store_bfloat16(results[i], end - first, adds, y + (row + i / 2) * stride + first);
+        }
+    }
+}
+
+void hone_narrow_direct(const Matrix *m, const char *data, const word *x, long rows, any_half *y, long stride, long from,
+                        long end, long adds) {
+    const long blocks = (rows + DIRECT_ROWS - 1) / DIRECT_ROWS;
+    for (; from < end; from += WIDTH) {
+        if (rows <= 2) narrow_direct(2, m, data, x, rows, y, stride, from, end, adds);
+        else if (rows <= 4) narrow_direct(4, m, data, x, rows, y, stride, from, end, adds);
+        else if (rows <= 6 * blocks) narrow_direct(6, m, data, x, rows, y, stride, from, end, adds);
+        else narrow_direct(DIRECT_ROWS, m, data, x, rows, y, stride, from, end, adds);
+    }
+}
+#endif
 
 /* Products of 16-bit integers. Each step of a row is rounded to `step` integers, a factor and their scaled sum. */
 

@@ -31,6 +31,8 @@ typedef int32_t ints VECTOR;
 typedef int16_t shorts VECTOR;
 typedef uint16_t halves VECTOR;
 typedef int32_t word __attribute__((may_alias));
+typedef uint16_t any_half __attribute__((aligned(1), may_alias));
+typedef uint16_t bfloats __attribute__((vector_size(2 * LANES), aligned(1), may_alias));
 
 enum { LINE = 64 /* bytes of a cache line */ };
 
@@ -183,3 +185,21 @@ INLINE floats to_floats(ints x) { return __builtin_convertvector(x, floats); }
 
 /* Rounds finite numbers to bfloat16, ties to even. The result is the upper half of each lane. */
 INLINE ints to_bfloat16(ints wide) { return wide + 0x7fff + (wide >> 16 & 1); }
+
+INLINE floats widened(bfloats x) { return (floats)(__builtin_convertvector(x, ints) << 16); }
+INLINE bfloats narrowed(floats x) { return __builtin_convertvector(to_bfloat16((ints)x) >> 16, bfloats); }
+
+/* The vector that begins with a number of memory in float32 or, if `narrow`, in bfloat16. */
+INLINE floats load(const int narrow, const char *memory, long index) {
+    return narrow ? widened(*(const bfloats *)(memory + 2 * index)) : *(const floats *)(memory + 4 * index);
+}
+
+/* Writes or adds the first `count` lanes, or all. */
+INLINE void store_bfloat16(floats x, long count, long adds, any_half *to) {
+    bfloats numbers = {0};
+    if (adds && count >= LANES) numbers = *(bfloats *)to;
+    for (long i = 0; adds && count < LANES && i < count; i++) numbers[i] = to[i];
+    numbers = narrowed(x + widened(numbers));
+    if (count >= LANES) *(bfloats *)to = numbers;
+    for (long i = 0; count < LANES && i < count; i++) to[i] = numbers[i];
+}

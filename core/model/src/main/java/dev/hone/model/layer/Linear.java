@@ -181,10 +181,10 @@ public final class Linear {
         }
     }
 
-    /** After {@link #layOut} of a packed matrix: packs the active adapter. It must not change until {@link #forgetLayout}. */
+    /** After {@link #layOut} on a CPU: packs the active adapter. It must not change until {@link #forgetLayout}. */
     @Internal
     public void layOutAdapter() {
-        if (!rounds || packedAdapter.isPresent()) { return; }
+        if (!isLaidOut() || denseCopy().isPresent() || packedAdapter.isPresent()) { return; }
         packedAdapter = adapter.flatMap(active -> active.packed().map(factors -> new PackedAdapter(active, factors)));
     }
 
@@ -240,7 +240,7 @@ public final class Linear {
 
     private Tensor adapted(Tape tape, Tensor x) {
         Optional<PackedFactors> factors = factors(x.size(0));
-        if (factors.isEmpty() || tape.isRecording() || tape.drops() || x.dtype() != DType.FLOAT32) {
+        if (factors.isEmpty() || tape.isRecording() || tape.drops() || x.dtype() != factors.get().dtype()) {
             return widened(tape, x);
         }
         Tensor y = affine(x);

@@ -29,6 +29,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.quantised.PackedWeight;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
@@ -131,6 +132,29 @@ class PackedModelTest {
                     adapter.off();
                     assertThat(error(nextLogits(model, rows), base)).isLessThan(1e-5);
                 }
+            }
+        }
+    }
+
+    /** Both ways round each result to bfloat16, at slightly different places. */
+    @ParameterizedTest
+    @CsvSource({"5, 1", "40, 21"})
+    void aPackedCopyInBfloat16DecodesLikeItsMatricesAndFactors(int rank, int rows) {
+        assumeTrue(PackedWeight.isFastInBfloat16(), "no C kernels for bfloat16");
+        save(DType.BFLOAT16);
+        try (Decoder model = Decoder.load(folder, DType.BFLOAT16, Device.CPU);
+                Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(rank, 3 * rank), "base", 1);
+                Scope scope = Scope.open()) {
+            Tensor base = nextLogits(model, rows);
+            for (Parameter factor : adapter.parameters()) {
+                factor.value().copyFrom(RandomKey.of(0, factor.name().hashCode()).normal(0.05, DType.FLOAT32,
+                        Device.CPU, factor.value().shape()));
+            }
+            Tensor plain = nextLogits(model, rows);
+            assertThat(error(base, plain)).isGreaterThan(0.2);
+            try (PrepackedWeights _ = PrepackedWeights.of(model, rows, Long.MAX_VALUE).withAdapter()) {
+                assertThat(model.modules().linears()).allMatch(linear -> linear.multipliesPacked(rows));
+                assertThat(error(nextLogits(model, rows), plain)).isLessThan(5.0 / 256);
             }
         }
     }

@@ -38,7 +38,7 @@ final class CpuKernels extends ReferenceKernels {
     @Override public Result rmsNorm(Tensor x, Tensor weight, double epsilon) {
         if (!reads(x, weight) || !VectorNorm.supports(x)) { return super.rmsNorm(x, weight, epsilon); }
         Tensor y = Tensors.empty(x.dtype(), x.device(), x.shape());
-        float[] inverses = NativeRows.supports(x, 1) && isRow(weight, x)
+        float[] inverses = NativeRows.supports(x, 1, x.dtype()) && isRow(weight, x)
                 ? NativeRows.rmsNorm(x, weight, epsilon, y)
                 : VectorNorm.forward(x, weight, epsilon, y);
         return new Result(y, gradient -> {
@@ -76,7 +76,7 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     private static boolean isRow(Tensor row, Tensor x) {
-        return NativeRows.supports(row, 1) && row.count() == x.size(-1);
+        return NativeRows.supports(row, 1, x.dtype()) && row.count() == x.size(-1);
     }
 
     @Override public Tensor add(Tensor x, Tensor other) {

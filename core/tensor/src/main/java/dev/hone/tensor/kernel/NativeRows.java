@@ -66,8 +66,15 @@ final class NativeRows {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment inverses = arena.allocate(ValueLayout.JAVA_FLOAT, x.count() / x.size(-1));
             long address = inverses.address();
-            map(x, y, (from, to, rows, width) -> LayerKernels.rmsNorm(from, to, rows, width, factors,
-                    address + (from - first) / width, (float) epsilon));
+            DType type = x.dtype();
+            map(x, y, (from, to, rows, width) -> {
+                long own = address + (from - first) / (width * type.bytes()) * Float.BYTES;
+                if (type == DType.BFLOAT16) {
+                    LayerKernels.narrowRmsNorm(from, to, rows, width, factors, own, (float) epsilon);
+                } else {
+                    LayerKernels.rmsNorm(from, to, rows, width, factors, own, (float) epsilon);
+                }
+            });
             return inverses.toArray(ValueLayout.JAVA_FLOAT);
         }
     }

@@ -122,7 +122,7 @@ final class VectorStepAttention {
     /**
      * Rows after the last live slot get zeros.
      *
-     * @param inC whether to use {@link NativeKernels} for a float32 cache
+     * @param inC whether to use {@link NativeKernels}
      */
     static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
         int rows = Math.toIntExact(qkv.size(0));
@@ -166,8 +166,7 @@ final class VectorStepAttention {
         int tokens = live;
         ParallelFor.forRows(count, tokens * shape.keyHeads(),
                 task -> rows[task % tokens].new Group().attend(task % tokens, task / tokens));
-        StepTiles tiles = StepTiles.of(kept, shape, rows[0].out.memory(), inC);
-        for (int row = 0; row < count; row++) { tiles.write(row, rows[row].result); }
+        for (int row = 0; row < count; row++) { rows[row].write(row); }
         return out;
     }
 
@@ -197,6 +196,8 @@ final class VectorStepAttention {
         return true;
     }
 
+    private void write(int row) { out.row((long) row * result.length, result, result.length); }
+
     private long start(int slot, int head) {
         return ((long) (kept.first() + slot) * shape.keyHeads() + head) * shape.size() * room;
     }
@@ -211,14 +212,14 @@ final class VectorStepAttention {
 
     /** Computes the queries of one key head. It has the working memory of one thread. */
     private final class Group {
-        private final StepTiles tiles = StepTiles.of(kept, shape, out.memory(), inC);
+        private final StepTiles tiles = StepTiles.of(kept, shape, inC);
         private final float[] queries = new float[shape.group() * shape.size()];
         private final float[] scores = new float[shape.group() * room];
 
         /** Writes all heads of a row. The earlier tokens of its slot must be in the cache. */
         void compute(int row, Reader in) {
             if (read(row, in)) { for (int head = 0; head < shape.keyHeads(); head++) { attend(row, head); } }
-            tiles.write(row, result);
+            write(row);
         }
 
         void attend(int row, int head) {
@@ -252,9 +253,7 @@ final class VectorStepAttention {
         }
 
         private void hide(int line, int from, int end) {
-            for (int token = from; token < end; token++) {
-                scores[line + tiles.place(token)] = Float.NEGATIVE_INFINITY;
-            }
+            Arrays.fill(scores, line + from, line + end, Float.NEGATIVE_INFINITY);
         }
     }
 }

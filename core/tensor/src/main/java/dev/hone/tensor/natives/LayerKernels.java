@@ -19,6 +19,7 @@ public final class LayerKernels {
     private static final MemorySegment ADD = find("add");
     private static final MemorySegment GELU = find("gelu");
     private static final MemorySegment RMS_NORM = find("rms_norm");
+    private static final MemorySegment NARROW_RMS_NORM = find("narrow_rms_norm");
     private static final MemorySegment LAYER_NORM = find("layer_norm");
     private static final MemorySegment ATTEND = find("attend");
 
@@ -52,6 +53,11 @@ public final class LayerKernels {
     /** @param inverses receives 1/√(mean x² + ε) of each row */
     public static void rmsNorm(long x, long y, long rows, long width, long weight, long inverses, float epsilon) {
         call(RMS_NORM, x, y, rows, width, weight, inverses, epsilon);
+    }
+
+    /** As {@link #rmsNorm}, for rows and a weight in bfloat16. */
+    public static void narrowRmsNorm(long x, long y, long rows, long width, long weight, long inverses, float epsilon) {
+        call(NARROW_RMS_NORM, x, y, rows, width, weight, inverses, epsilon);
     }
 
     /** @param bias 0 for none */

@@ -26,7 +26,7 @@ public final class MatrixKernels {
     private final MemorySegment direct;
     private final MemorySegment round;
     private final MemorySegment integers;
-    private final boolean multipliesBfloat16;
+    private final Optional<MemorySegment> narrowDirect;
 
     public MatrixKernels(SymbolLookup library) {
         this.pack = library.findOrThrow("hone_pack");
@@ -36,7 +36,7 @@ public final class MatrixKernels {
         this.direct = library.findOrThrow("hone_direct");
         this.round = library.findOrThrow("hone_round");
         this.integers = library.findOrThrow("hone_integers");
-        this.multipliesBfloat16 = library.find("hone_has_bfloat16").isPresent();
+        this.narrowDirect = library.find("hone_narrow_direct");
     }
 
     /**
@@ -44,12 +44,12 @@ public final class MatrixKernels {
      *
      * @param layout the structure {@code Matrix}
      * @param x the rows, in the form that the function reads
-     * @param y the result in float32, whose rows are {@code stride} numbers apart
+     * @param y the result, whose rows are {@code stride} numbers apart
      */
     public record Operands(long layout, long weights, long x, long rows, long y, long stride) {}
 
-    /** Whether {@link #panels} can multiply rows in bfloat16. */
-    public boolean multipliesBfloat16() { return multipliesBfloat16; }
+    /** Whether {@link #panels} can multiply rows in bfloat16, and {@link #narrowDirect} exists. */
+    public boolean multipliesBfloat16() { return narrowDirect.isPresent(); }
 
     /**
      * Packs a range of tiles.
@@ -78,7 +78,7 @@ public final class MatrixKernels {
     }
 
     /**
-     * Computes a range of the result's columns from arranged rows.
+     * Computes a range of the result's columns in float32, from arranged rows.
      *
      * @param backward whether to multiply by the matrix instead of its transpose
      * @param narrow whether the rows are in bfloat16, to which the weights are then rounded
@@ -96,6 +96,11 @@ public final class MatrixKernels {
     /** As {@link #direct}, but adds to the result. */
     public void addDirect(Operands operands, long from, long end) {
         call(direct, operands, from, end, true, false, false);
+    }
+
+    /** As {@link #direct}, but rows, weights and result are in bfloat16. */
+    public void narrowDirect(Operands operands, long from, long end, boolean adds) {
+        call(narrowDirect.orElseThrow(), operands, from, end, adds, false, false);
     }
 
     /**

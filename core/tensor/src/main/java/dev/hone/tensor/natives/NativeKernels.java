@@ -165,17 +165,18 @@ public final class NativeKernels {
     }
 
     /**
-     * The products of {@code StepTiles} in float32. Both prefetch the tile at the address {@code next}, which need not
-     * be valid.
+     * The products of {@code StepTiles}. Both prefetch the tile at the address {@code next}, which need not be valid.
+     *
+     * @param narrow whether the tiles are in bfloat16, otherwise in float32
      */
-    public record Tiles(long size, long group, long room) {
-        private static final MethodHandle SCORE = link("score", "lllalalll");
-        private static final MethodHandle MIX = link("mix", "lllalallll");
+    public record Tiles(long size, long group, long room, boolean narrow) {
+        private static final MethodHandle SCORE = link("score", "lllalallll");
+        private static final MethodHandle MIX = link("mix", "lllalalllll");
 
         public void score(long keys, long tokens, float[] queries, float[] scores, long at, long next) {
             try {
                 SCORE.invokeExact(keys, size, tokens, MemorySegment.ofArray(queries), group,
-                        MemorySegment.ofArray(scores), at, room, next);
+                        MemorySegment.ofArray(scores), at, room, next, narrow ? 1L : 0L);
             } catch (Throwable e) {
                 throw failed(e);
             }
@@ -184,7 +185,7 @@ public final class NativeKernels {
         public void mix(long values, long tokens, float[] scores, long from, float[] results, long into, long next) {
             try {
                 MIX.invokeExact(values, size, tokens, MemorySegment.ofArray(scores), group,
-                        MemorySegment.ofArray(results), from, room, into, next);
+                        MemorySegment.ofArray(results), from, room, into, next, narrow ? 1L : 0L);
             } catch (Throwable e) {
                 throw failed(e);
             }

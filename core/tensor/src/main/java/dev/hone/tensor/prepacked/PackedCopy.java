@@ -8,23 +8,30 @@ import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.PackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
 
-/** A packed copy of a dense matrix that trains between generations. */
-record PackedCopy(PackedWeight weight) implements PrepackedMatrix {
-    /** With more rows, the product with the dense matrix is as fast. */
-    private static final long MOST_ROWS = 32;
+/**
+ * A packed copy of a dense matrix that is used for training between generations.
+ *
+ * @param dtype of the dense matrix
+ */
+record PackedCopy(PackedWeight weight, DType dtype) implements PrepackedMatrix {
+    private static final long MOST_WIDE_ROWS = 32;
+    private static final long MOST_NARROW_ROWS = 64;
 
-    PackedCopy(PackedMatrix matrix) { this(new PackedWeight(List.of(matrix))); }
+    PackedCopy(PackedMatrix matrix, DType dtype) { this(new PackedWeight(List.of(matrix)), dtype); }
+
+    /** With more rows, the product with the dense matrix is as fast. */
+    private long mostRows() { return dtype == DType.BFLOAT16 ? MOST_NARROW_ROWS : MOST_WIDE_ROWS; }
 
     @Override public boolean supports(Tensor x) {
-        return (holdsCodes() || x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS) && weight.supports(x);
+        return (holdsCodes() || x.dtype() == dtype && x.size(0) <= mostRows()) && weight.supports(x);
     }
 
     @Override public boolean holdsCodes() { return weight.holdsCodes(); }
 
-    @Override public boolean multipliesPacked(int rows) { return holdsCodes() || rows <= MOST_ROWS; }
+    @Override public boolean multipliesPacked(int rows) { return holdsCodes() || rows <= mostRows(); }
 
     @Override public boolean suitsThreadsWith(int rows) {
-        return weight.suitsThreadsWith(rows) || !holdsCodes() && (rows + 1L) * Engine.threads() > MOST_ROWS;
+        return weight.suitsThreadsWith(rows) || !holdsCodes() && (rows + 1L) * Engine.threads() > mostRows();
     }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {

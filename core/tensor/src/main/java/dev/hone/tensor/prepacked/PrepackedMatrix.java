@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.quantised.PackedWeight;
 import dev.hone.tensor.quantised.Packing;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
@@ -21,9 +22,10 @@ public interface PrepackedMatrix extends AutoCloseable {
      */
     static Optional<PrepackedMatrix> of(Tensor weight, long rows) {
         if (!weight.device().isCpu()) { return Optional.empty(); }
-        if (weight.dtype() == DType.BFLOAT16) { return OneDnnMatrix.of(weight, rows); }
-        return weight.dtype() == DType.FLOAT32 && Kernels.of(weight.device()).multipliesPacked()
-                ? Optional.of(new PackedCopy(Packing.dense(weight)))
+        DType type = weight.dtype();
+        boolean packs = type == DType.FLOAT32 || type == DType.BFLOAT16 && PackedWeight.isFastInBfloat16();
+        return packs && Kernels.of(weight.device()).multipliesPacked()
+                ? Optional.of(new PackedCopy(Packing.dense(weight), type))
                 : OneDnnMatrix.of(weight, rows);
     }
 
@@ -34,7 +36,9 @@ public interface PrepackedMatrix extends AutoCloseable {
 
     /** Packs a dense matrix [O, I] and rounds its weights to 8 bits. Empty on a GPU. */
     static Optional<PrepackedMatrix> rounded(Tensor weight) {
-        return weight.device().isCpu() ? Optional.of(new PackedCopy(Packing.rounded(weight))) : Optional.empty();
+        return weight.device().isCpu()
+                ? Optional.of(new PackedCopy(Packing.rounded(weight), weight.dtype()))
+                : Optional.empty();
     }
 
     boolean supports(Tensor x);

@@ -24,12 +24,14 @@ final class NativeProducts {
     private final long inputs;
     private final long outputs;
     private final long[] widths;
+    private final boolean holdsBfloat16;
 
     NativeProducts(MatrixKernels kernels, PackedWeight weight) {
         this.kernels = kernels;
         this.parts = weight.parts();
         this.inputs = weight.columns();
         this.outputs = weight.rows();
+        this.holdsBfloat16 = weight.holdsBfloat16();
         this.widths = new long[parts.size()];
         for (int i = 0; i < widths.length; i++) { widths[i] = parts.get(i).rows(); }
     }
@@ -38,21 +40,32 @@ final class NativeProducts {
     Tensor product(Tensor x, boolean rounds) {
         long rows = x.size(0);
         if (isNarrow(x) && rows > PackedWeight.FEW_ROWS) { return narrowPanels(x); }
+        if (isNarrow(x) && rows > 0 && holdsBfloat16) { return narrowDirect(x); }
         Tensor y = Tensors.empty(DType.FLOAT32, Device.CPU, rows, outputs);
         if (rows == 0) { return y; }
         Encoding encoding = parts.getFirst().layout.encoding();
         boolean widensCheaply = encoding == Encoding.BFLOAT16 || encoding == Encoding.FLOAT32;
         long result = y.memory().address();
         if (encoding.isInteger() && rounds) {
-            integers(padded(x), rows, result);
+            integers(padded(x, DType.FLOAT32), rows, result);
         } else if (!encoding.isInteger() && rows <= (widensCheaply ? DIRECT_ROWS : 1)) {
-            long padded = padded(x);
-            Operands[] operands = operands(_ -> padded, rows, result);
+            long padded = padded(x, DType.FLOAT32);
+            Operands[] operands = operands(_ -> padded, rows, result, Float.BYTES);
             ColumnShares.each(rows, widths, outputs,
                     share -> kernels.direct(operands[share.part()], share.from(), share.end()));
         } else {
             panels(x, result);
         }
+        return y;
+    }
+
+    private Tensor narrowDirect(Tensor x) {
+        long rows = x.size(0);
+        long padded = padded(x, DType.BFLOAT16);
+        Tensor y = Tensors.empty(DType.BFLOAT16, Device.CPU, rows, outputs);
+        Operands[] operands = operands(_ -> padded, rows, y.memory().address(), Short.BYTES);
+        ColumnShares.each(rows, widths, outputs,
+                share -> kernels.narrowDirect(operands[share.part()], share.from(), share.end(), false));
         return y;
     }
 
@@ -63,24 +76,27 @@ final class NativeProducts {
         return (x.dtype() == type && x.isPlain() ? x : x.to(type).contiguous()).memory().address();
     }
 
-    /** The address of the rows in float32, with zeros up to the padded number of columns. */
-    static long padded(Tensor x) {
+    /** The address of the rows in a type, with zeros up to the padded number of columns. */
+    static long padded(Tensor x, DType type) {
         long inputs = x.size(1);
-        if (PackedLayout.padded(inputs) == inputs) { return address(x, DType.FLOAT32); }
-        Tensor padded = Tensors.zeros(DType.FLOAT32, x.size(0), PackedLayout.padded(inputs));
+        if (PackedLayout.padded(inputs) == inputs) { return address(x, type); }
+        Tensor padded = Tensors.zeros(type, x.size(0), PackedLayout.padded(inputs));
         padded.narrow(1, 0, inputs).copyFrom(x);
         return padded.memory().address();
     }
 
     static long scratch(long bytes) { return Tensors.empty(DType.UINT8, Device.CPU, bytes).memory().address(); }
 
-    /** @param x gives the address of the rows for the index of a part */
-    private Operands[] operands(IntToLongFunction x, long rows, long y) {
+    /**
+     * @param x gives the address of the rows for the index of a part
+     * @param bytes of a number in the result
+     */
+    private Operands[] operands(IntToLongFunction x, long rows, long y, int bytes) {
         Operands[] operands = new Operands[widths.length];
         long column = 0;
         for (int i = 0; i < operands.length; column += widths[i++]) {
             operands[i] = new Operands(parts.get(i).structure.address(), parts.get(i).memory().address(),
-                    x.applyAsLong(i), rows, y + column * Float.BYTES, outputs);
+                    x.applyAsLong(i), rows, y + column * bytes, outputs);
         }
         return operands;
     }
@@ -102,7 +118,8 @@ final class NativeProducts {
                             rounded[i]);
                 }
             }
-            Operands[] operands = operands(part -> rounded[part], count, y + first * outputs * Float.BYTES);
+            Operands[] operands = operands(part -> rounded[part], count, y + first * outputs * Float.BYTES,
+                    Float.BYTES);
             ColumnShares.each(rows, widths, outputs,
                     share -> kernels.integers(operands[share.part()], share.from(), share.end()));
         }
@@ -122,7 +139,7 @@ final class NativeProducts {
         for (long first = 0, count; first < rows; first += count) {
             count = chunk(rows - first, PANEL_ROWS * (narrow ? 2 : 1), MatrixKernels.ROW_BLOCK);
             arrange(address + first * inputs * type.bytes(), inputs, count, inputs, type, arranged);
-            Operands[] operands = operands(_ -> arranged, count, y + first * outputs * Float.BYTES);
+            Operands[] operands = operands(_ -> arranged, count, y + first * outputs * Float.BYTES, Float.BYTES);
             ColumnShares.each(rows, widths, PANEL_COLUMNS,
                     share -> kernels.panels(operands[share.part()], share.from(), share.end(), false, narrow, false));
         }

@@ -15,6 +15,7 @@ import dev.hone.tensor.natives.NativeKernels;
  */
 public final class PackedFactors implements AutoCloseable {
     private final MatrixKernels kernels;
+    private final DType dtype;
     private final List<PackedMatrix> downs = new ArrayList<>();
     private final List<PackedMatrix> ups = new ArrayList<>();
     private final long[] starts;
@@ -31,12 +32,13 @@ public final class PackedFactors implements AutoCloseable {
      */
     public record Part(long start, Tensor down, Tensor up) {}
 
-    private PackedFactors(MatrixKernels kernels, List<Part> parts) {
+    private PackedFactors(MatrixKernels kernels, DType dtype, List<Part> parts) {
         this.kernels = kernels;
+        this.dtype = dtype;
         for (Part part : parts) {
             try (Scope scope = Scope.open()) {
-                downs.add(Packing.floats(withPaddedRank(part.down(), 0)));
-                ups.add(Packing.floats(withPaddedRank(part.up(), 1)));
+                downs.add(Packing.as(dtype, withPaddedRank(part.down(), 0)));
+                ups.add(Packing.as(dtype, withPaddedRank(part.up(), 1)));
             }
         }
         this.starts = parts.stream().mapToLong(Part::start).toArray();
@@ -46,15 +48,18 @@ public final class PackedFactors implements AutoCloseable {
     }
 
     /**
-     * Empty without native kernels, and for factors that are not float32 on the CPU. Parts whose second factor is zero,
-     * as in a new adapter, cost no time.
+     * Empty unless native kernels multiply the type of the factors, float32 or bfloat16, on the CPU. Parts whose second
+     * factor is zero, as in a new adapter, cost no time.
      *
      * @param parts at least one; their columns must not overlap
      */
     public static Optional<PackedFactors> of(List<Part> parts) {
         Tensor first = parts.getFirst().down();
-        return NativeKernels.matrices().filter(_ -> first.device().isCpu() && first.dtype() == DType.FLOAT32)
-                .map(kernels -> new PackedFactors(kernels, parts.stream().filter(part -> !isZero(part.up())).toList()));
+        DType type = first.dtype();
+        return NativeKernels.matrices().filter(_ -> first.device().isCpu())
+                .filter(kernels -> type == DType.FLOAT32 || type == DType.BFLOAT16 && kernels.multipliesBfloat16())
+                .map(kernels -> new PackedFactors(kernels, type,
+                        parts.stream().filter(part -> !isZero(part.up())).toList()));
     }
 
     private static boolean isZero(Tensor factor) {
@@ -73,11 +78,14 @@ public final class PackedFactors implements AutoCloseable {
         return padded;
     }
 
+    /** The type of the factors, which the result of {@link #addTo} must have. */
+    public DType dtype() { return dtype; }
+
     /** With more rows, libtorch is as fast. */
     public boolean supports(long rows) { return rows > 0 && (rows <= PackedWeight.FEW_ROWS || ranks.length == 0); }
 
     /**
-     * @param y [T, O], contiguous float32
+     * @param y [T, O], contiguous
      * @param x [T, I]
      */
     public void addTo(Tensor y, Tensor x) {
@@ -85,24 +93,34 @@ public final class PackedFactors implements AutoCloseable {
         if (ranks.length == 0) { return; }
         try (Scope scope = Scope.open()) {
             long rows = x.size(0);
-            long input = NativeProducts.padded(x);
-            long inner = NativeProducts.scratch(rows * allRanks * Float.BYTES);
+            long input = NativeProducts.padded(x, dtype);
+            long inner = NativeProducts.scratch(rows * allRanks * dtype.bytes());
             long result = y.memory().address();
             Operands[] down = new Operands[ranks.length];
             Operands[] up = new Operands[ranks.length];
-            for (int i = 0; i < ranks.length; inner += rows * ranks[i++] * Float.BYTES) {
+            for (int i = 0; i < ranks.length; inner += rows * ranks[i++] * dtype.bytes()) {
                 down[i] = operands(downs.get(i), input, rows, inner, ranks[i]);
-                up[i] = operands(ups.get(i), inner, rows, result + starts[i] * Float.BYTES, y.size(1));
+                up[i] = operands(ups.get(i), inner, rows, result + starts[i] * dtype.bytes(), y.size(1));
             }
-            ColumnShares.each(rows, ranks, Integer.MAX_VALUE,
-                    share -> kernels.direct(down[share.part()], share.from(), share.end()));
-            ColumnShares.each(rows, outputs, Integer.MAX_VALUE,
-                    share -> kernels.addDirect(up[share.part()], share.from(), share.end()));
+            multiply(down, rows, ranks, false);
+            multiply(up, rows, outputs, true);
         }
     }
 
+    private void multiply(Operands[] parts, long rows, long[] widths, boolean adds) {
+        ColumnShares.each(rows, widths, Integer.MAX_VALUE, share -> {
+            if (dtype == DType.BFLOAT16) {
+                kernels.narrowDirect(parts[share.part()], share.from(), share.end(), adds);
+            } else if (adds) {
+                kernels.addDirect(parts[share.part()], share.from(), share.end());
+            } else {
+                kernels.direct(parts[share.part()], share.from(), share.end());
+            }
+        });
+    }
+
     private void requireFits(Tensor y, Tensor x) {
-        boolean fits = x.rank() == 2 && y.rank() == 2 && x.size(0) == y.size(0) && y.dtype() == DType.FLOAT32
+        boolean fits = x.rank() == 2 && y.rank() == 2 && x.size(0) == y.size(0) && y.dtype() == dtype
                 && y.isPlain();
         for (int i = 0; fits && i < starts.length; i++) {
             fits = x.size(1) == downs.get(i).columns() && ups.get(i).columns() == ranks[i] && starts[i] >= 0
@@ -110,7 +128,7 @@ public final class PackedFactors implements AutoCloseable {
         }
         if (!fits) {
             throw new IllegalArgumentException("a product of " + x.describe() + " with the factors " + downs + " and "
-                    + ups + " into " + y.describe() + ": expected matching sizes, and a contiguous result in float32");
+                    + ups + " into " + y.describe() + ": expected matching sizes, and a contiguous result in " + dtype);
         }
     }
 

@@ -41,6 +41,16 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
 
     public boolean holdsCodes() { return parts.getFirst().holdsCodes(); }
 
+    boolean holdsBfloat16() {
+        for (PackedMatrix part : parts) { if (part.layout.encoding() != Encoding.BFLOAT16) { return false; } }
+        return true;
+    }
+
+    /** Whether Hone's kernels multiply a few rows in bfloat16 faster than libtorch. */
+    public static boolean isFastInBfloat16() {
+        return !AMX && NativeKernels.matrices().filter(MatrixKernels::multipliesBfloat16).isPresent();
+    }
+
     @Override public long bytes() {
         long bytes = 0;
         for (PackedMatrix part : parts) { bytes += part.bytes(); }
@@ -78,16 +88,16 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
      */
     public Tensor product(Tensor x, boolean rounds) {
         requireRows(x, columns());
-        return Scope.tidy(() -> as(x.dtype(), multiply(x, rounds)));
+        return Scope.tidy(() -> multiply(x, rounds));
     }
 
     private Tensor multiply(Tensor x, boolean rounds) {
         if (!isUniform()) { return Tensors.cat(separately().map(part -> part.multiply(x, rounds)).toList(), 1); }
         Tensor ordered = parts.getFirst().inPackedOrder(x);
         Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        return kernels.isPresent()
+        return as(x.dtype(), kernels.isPresent()
                 ? new NativeProducts(kernels.get(), this).product(ordered, rounds)
-                : JavaProducts.product(this, ordered);
+                : JavaProducts.product(this, ordered));
     }
 
     /** gradient [T, O] × weight → [T, I] in the type of the gradient. */

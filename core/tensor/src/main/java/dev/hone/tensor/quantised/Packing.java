@@ -170,20 +170,17 @@ public final class Packing {
 
     /** Packs a dense matrix on the CPU. It gets 16 bits for a weight if that changes no value, otherwise 32. */
     public static PackedMatrix dense(Tensor matrix) {
-        try (Scope scope = Scope.open()) {
-            DType type = matrix.dtype().bytes() == Short.BYTES
-                    ? matrix.dtype()
-                    : Stream.of(DType.BFLOAT16, DType.FLOAT16).filter(narrow -> fits(matrix, narrow)).findFirst()
-                            .orElse(DType.FLOAT32);
-            return numbers(Encoding.valueOf(type.name()), matrix.to(type).contiguous().memory(), matrix.size(0),
-                    matrix.size(1));
-        }
+        DType type = matrix.dtype().bytes() == Short.BYTES
+                ? matrix.dtype()
+                : Stream.of(DType.BFLOAT16, DType.FLOAT16).filter(narrow -> fits(matrix, narrow)).findFirst()
+                        .orElse(DType.FLOAT32);
+        return as(type, matrix);
     }
 
-    /** Packs a dense matrix on the CPU in float32. */
-    static PackedMatrix floats(Tensor matrix) {
+    /** Packs a dense matrix on the CPU in a floating-point type of 16 or 32 bits. */
+    static PackedMatrix as(DType type, Tensor matrix) {
         try (Scope scope = Scope.open()) {
-            return numbers(Encoding.FLOAT32, matrix.to(DType.FLOAT32).contiguous().memory(), matrix.size(0),
+            return numbers(Encoding.valueOf(type.name()), matrix.to(type).contiguous().memory(), matrix.size(0),
                     matrix.size(1));
         }
     }

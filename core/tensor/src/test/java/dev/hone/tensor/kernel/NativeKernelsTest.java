@@ -81,11 +81,12 @@ class NativeKernelsTest {
             int keyHeads = random.nextInt(1, 4);
             AttentionShape shape = new AttentionShape(keyHeads * random.nextInt(1, 9), keyHeads,
                     16 * random.nextInt(1, 7), List.of(random.nextBoolean() ? 0 : random.nextInt(1, 150)));
-            try (Scope scope = Scope.open(); KvCache cache = cache(shape)) {
+            DType type = i % 2 == 0 ? DType.FLOAT32 : DType.BFLOAT16;
+            try (Scope scope = Scope.open(); KvCache cache = cache(shape, type)) {
                 random.ints(random.nextInt(1, 6), 1, 260).boxed().toList()
                         .forEach(length -> read(cache, length, random));
                 cache.advance();
-                Tensor qkv = normal(random, cache.batch(), shape.width());
+                Tensor qkv = normal(random, cache.batch(), shape.width()).to(type);
                 StepRows rows = StepRows.of(cache, 0, cache.batch());
                 assertThat(attend(cache, qkv, rows, true)).as("%s", shape).isEqualTo(attend(cache, qkv, rows, false));
             }
@@ -98,7 +99,7 @@ class NativeKernelsTest {
         Random random = new Random(2);
         AttentionShape shape = new AttentionShape(4, 2, 16, List.of(0));
         int sharing = 0;
-        try (KvCache cache = cache(shape)) {
+        try (KvCache cache = cache(shape, DType.FLOAT32)) {
             for (int step = 0; step < 300; step++) {
                 try (Scope scope = Scope.open()) {
                     change(cache, random);
@@ -132,8 +133,8 @@ class NativeKernelsTest {
         }
     }
 
-    private static KvCache cache(AttentionShape shape) {
-        return Kernels.of(Device.CPU).cache(shape, 8, 600, 0, DType.FLOAT32);
+    private static KvCache cache(AttentionShape shape, DType type) {
+        return Kernels.of(Device.CPU).cache(shape, 8, 600, 0, type);
     }
 
     private static void read(KvCache cache, int length, Random random) {

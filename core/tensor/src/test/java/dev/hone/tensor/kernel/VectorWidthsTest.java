@@ -24,7 +24,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class VectorWidthsTest {
     private static final String VECTORS = "--add-modules=jdk.incubator.vector ";
     private static final List<String> TESTS = List.of("kernel.LinesTest", "kernel.VectorsTest",
-            "kernel.NativeKernelsTest", "kernel.NativeAttentionTest",
+            "kernel.NativeKernelsTest", "natives.KernelReferenceTest", "kernel.NativeAttentionTest",
             "kernel.AttentionTest", "kernel.LogitRowsTest", "recurrent.RecurrenceTest", "quantised.PackedMatrixTest");
 
     @TempDir

@@ -31,6 +31,30 @@ public final class KernelBuffers implements AutoCloseable {
         return values;
     }
 
+    /** Numbers that bfloat16 holds exactly. */
+    public float[] narrowNumbers(int count) {
+        float[] values = numbers(count);
+        for (int i = 0; i < count; i++) { values[i] = Float.intBitsToFloat(Float.floatToIntBits(values[i]) & ~0xffff); }
+        return values;
+    }
+
+    /** The values in bfloat16. */
+    public MemorySegment narrow(float[] values) {
+        MemorySegment memory = allocate(2L * values.length);
+        for (int i = 0; i < values.length; i++) {
+            memory.setAtIndex(ValueLayout.JAVA_SHORT, i, (short) (Float.floatToIntBits(values[i]) >> 16));
+        }
+        return memory;
+    }
+
+    /** As {@link #compare}, for a result that is rounded to bfloat16. */
+    public void compareNarrow(String kernel, MemorySegment result, IntToDoubleFunction reference) {
+        short[] halves = result.toArray(ValueLayout.JAVA_SHORT);
+        float[] found = new float[halves.length];
+        for (int i = 0; i < found.length; i++) { found[i] = Float.intBitsToFloat(halves[i] << 16); }
+        compare(kernel, MemorySegment.ofArray(found), 1.0 / 256, reference);
+    }
+
     public static double sum(int count, IntToDoubleFunction term) {
         double sum = 0;
         for (int i = 0; i < count; i++) { sum += term.applyAsDouble(i); }

@@ -16,8 +16,11 @@ class KernelReferenceTest {
         String source = Files.readString(Clone.path("core/tensor/src/main/c/kernels.c"))
                 + Files.readString(Clone.path("core/tensor/src/main/c/causal.c"))
                 + Files.readString(Clone.path("core/tensor/src/main/c/products.c"));
-        assertThat(String.join(" ", compare().keySet())).contains(
-                Pattern.compile("void hone_(\\w+)").matcher(source).results().map(name -> name.group(1)).toList());
+        SymbolLookup library = NativeKernels.choice().library().orElseThrow(); // only one variant has narrow_direct
+        assertThat(String.join(" ", compare().keySet()))
+                .contains(Pattern.compile("void hone_(\\w+)").matcher(source).results()
+                        .filter(name -> library.find("hone_" + name.group(1)).isPresent()).map(name -> name.group(1))
+                        .toList());
     }
 
     private static Map<String, Integer> compare() {

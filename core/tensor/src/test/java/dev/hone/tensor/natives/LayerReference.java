@@ -15,7 +15,11 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         narrowSwiglu();
         attend();
         causal();
-        for (int group : new int[]{1, 5}) { tile(group); }
+        narrowRmsNorm();
+        for (int group : new int[]{1, 5}) {
+            tile(group, false);
+            tile(group, true);
+        }
     }
 
     private void compare(String kernel, LongConsumer run, IntToDoubleFunction reference) {
@@ -52,15 +56,18 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
     }
 
     private void narrowSwiglu() {
-        float[] x = narrowNumbers(2 * rows * width);
-        float[] by = narrowNumbers(rows * width);
+        float[] x = buffers.narrowNumbers(2 * rows * width);
+        float[] by = buffers.narrowNumbers(rows * width);
         IntToDoubleFunction sigmoid = gate -> 1 / (1 + Math.exp(-x[gate]));
-        compareNarrow("narrow_swiglu", by.length, y -> LayerKernels.narrowSwiglu(narrow(x), y, rows, width), i -> {
-            int gate = i + i / width * width;
-            return x[gate] * sigmoid.applyAsDouble(gate) * x[gate + width];
-        });
+        compareNarrow("narrow_swiglu", by.length,
+                y -> LayerKernels.narrowSwiglu(buffers.narrow(x).address(), y, rows, width), i -> {
+                    int gate = i + i / width * width;
+                    return x[gate] * sigmoid.applyAsDouble(gate) * x[gate + width];
+                });
         compareNarrow("narrow_swiglu_gradient", x.length,
-                byX -> LayerKernels.narrowSwigluGradient(narrow(x), byX, rows, width, narrow(by)), i -> {
+                byX -> LayerKernels.narrowSwigluGradient(buffers.narrow(x).address(), byX, rows, width,
+                        buffers.narrow(by).address()),
+                i -> {
                     int output = i / (2 * width) * width + i % width;
                     int gate = output + output / width * width;
                     double share = sigmoid.applyAsDouble(gate);
@@ -68,29 +75,22 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
                 });
     }
 
-    /** Numbers that bfloat16 holds exactly. */
-    private float[] narrowNumbers(int count) {
-        float[] values = buffers.numbers(count);
-        for (int i = 0; i < count; i++) { values[i] = Float.intBitsToFloat(Float.floatToIntBits(values[i]) & ~0xffff); }
-        return values;
-    }
-
-    private long narrow(float[] values) {
-        MemorySegment memory = buffers.allocate(2L * values.length);
-        for (int i = 0; i < values.length; i++) {
-            memory.setAtIndex(ValueLayout.JAVA_SHORT, i, (short) (Float.floatToIntBits(values[i]) >> 16));
-        }
-        return memory.address();
+    private void narrowRmsNorm() {
+        float[] x = buffers.narrowNumbers(rows * width);
+        float[] w = buffers.narrowNumbers(width);
+        long inverses = buffers.allocate(4L * rows).address();
+        double[] squares = new double[rows];
+        Arrays.setAll(squares, row -> sum(width, i -> Math.pow(x[row * width + i], 2)) / width + EPSILON);
+        compareNarrow("narrow_rms_norm", x.length,
+                y -> LayerKernels.narrowRmsNorm(buffers.narrow(x).address(), y, rows, width,
+                        buffers.narrow(w).address(), inverses, EPSILON),
+                i -> x[i] * w[i % width] / Math.sqrt(squares[i / width]));
     }
 
     private void compareNarrow(String kernel, int count, LongConsumer run, IntToDoubleFunction reference) {
         MemorySegment y = buffers.allocate(2L * count);
         run.accept(y.address());
-        float[] found = new float[count];
-        for (int i = 0; i < count; i++) {
-            found[i] = Float.intBitsToFloat(y.getAtIndex(ValueLayout.JAVA_SHORT, i) << 16);
-        }
-        buffers.compare(kernel, MemorySegment.ofArray(found), 1.0 / 256, reference);
+        buffers.compareNarrow(kernel, y, reference);
     }
 
     /** Φ by its power series. */
@@ -160,19 +160,20 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
     }
 
     /** One tile of a cache with {@link #rows} tokens. Its numbers serve as keys and as values. */
-    private void tile(int group) {
-        float[] tile = buffers.numbers(TILE * width);
+    private void tile(int group, boolean narrow) {
+        float[] tile = narrow ? buffers.narrowNumbers(TILE * width) : buffers.numbers(TILE * width);
+        long address = narrow ? buffers.narrow(tile).address() : buffers.address(tile);
         float[] queries = buffers.numbers(group * width);
         float[] scores = new float[group * TILE];
         float[] results = queries.clone();
-        NativeKernels.Tiles kernels = new NativeKernels.Tiles(width, group, TILE);
-        kernels.score(buffers.address(tile), rows, queries, scores, 0, 0);
+        NativeKernels.Tiles kernels = new NativeKernels.Tiles(width, group, TILE, narrow);
+        kernels.score(address, rows, queries, scores, 0, 0);
         for (int q = 0; q < group; q++) {
             int query = q * width;
             buffers.compare("score", MemorySegment.ofArray(scores).asSlice(4L * q * TILE, 4L * rows), TOLERANCE,
                     t -> sum(width, i -> queries[query + i] * tile[i * TILE + t]));
         }
-        kernels.mix(buffers.address(tile), rows, scores, 0, results, 0, 0);
+        kernels.mix(address, rows, scores, 0, results, 0, 0);
         buffers.compare("mix", MemorySegment.ofArray(results), TOLERANCE,
                 i -> queries[i] + sum(rows, t -> scores[i / width * TILE + t] * tile[t * width + i % width]));
     }

@@ -59,6 +59,9 @@ public final class ProductReference {
                 ProductReference matrix = new ProductReference(kernels, buffers, layout);
                 matrix.rows();
                 for (int rows : new int[]{1, 2, 3, 4, 11}) { matrix.products(rows); }
+                if (layout.encoding() == Encoding.BFLOAT16 && kernels.multipliesBfloat16()) {
+                    for (int rows : new int[]{1, 3, 5, 8, 11, 15}) { matrix.narrowProducts(rows); }
+                }
                 matrix.pack();
             } catch (AssertionError wrong) {
                 throw new AssertionError(layout.toString(), wrong);
@@ -127,6 +130,20 @@ public final class ProductReference {
         kernels.panels(backward, 0, inputs, true, false, true);
         buffers.compare("arrange, panels backward", sums, EXACT,
                 n -> 2 * sum(outputs, o -> gradient[n / inputs * outputs + o] * weights[o][n % inputs]));
+    }
+
+    private void narrowProducts(int rows) {
+        int width = layout.paddedColumns();
+        float[] x = buffers.narrowNumbers(rows * width);
+        float[] before = buffers.narrowNumbers(rows * outputs);
+        for (int i = 0; i < before.length; i++) { before[i] *= 32; } // as large as the products
+        for (boolean adds : new boolean[]{false, true}) {
+            MemorySegment y = buffers.narrow(before);
+            kernels.narrowDirect(new Operands(structure.address(), packed.address(), buffers.narrow(x).address(), rows,
+                    y.address(), outputs), 0, outputs, adds);
+            buffers.compareNarrow("narrow_direct", y, n -> (adds ? before[n] : 0)
+                    + sum(width, i -> x[n / outputs * width + i] * weights[n % outputs][i]));
+        }
     }
 
     private Operands operands(long x, int rows, MemorySegment y) {
