@@ -6,6 +6,10 @@ import module java.base;
 public final class Floats {
     private Floats() {}
 
+    public static float largestDifference(float[] found, float[] expected) {
+        return largestDifference(MemorySegment.ofArray(found), MemorySegment.ofArray(expected));
+    }
+
     /** Of two tensors in float32. It is infinite if their sizes differ, or if one has a NaN. */
     public static float largestDifference(MemorySegment found, MemorySegment expected) {
         if (found.byteSize() != expected.byteSize()) { return Float.POSITIVE_INFINITY; }

@@ -75,11 +75,8 @@ public final class ConfigReader {
      * to one or several others.
      */
     public static <R extends Record> R renamed(R record, BiFunction<Setting.Names, String, List<String>> names) {
-        if (Arrays.stream(record.getClass().getRecordComponents()).map(each -> each.getAnnotation(Setting.class))
-                .allMatch(setting -> setting == null || setting.names() == Setting.Names.OTHER)) {
-            return record;
-        }
-        Keys.Group group = new Keys(List.of(record.getClass())).groups().getFirst();
+        if (!Keys.haveHubNames(record.getClass())) { return record; }
+        Keys.Group group = Keys.of(record.getClass());
         @SuppressWarnings("unchecked") // the values come from a record of the same type
         R renamed = (R) group.create(group.keys().stream().map(key -> key.renamed(record, names)).toArray());
         return renamed;

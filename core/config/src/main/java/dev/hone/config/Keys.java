@@ -12,6 +12,13 @@ final class Keys {
         }
     };
 
+    private static final ClassValue<Boolean> HUB_NAMES = new ClassValue<>() {
+        @Override protected Boolean computeValue(Class<?> type) {
+            return Arrays.stream(type.getRecordComponents()).map(each -> each.getAnnotation(Setting.class))
+                    .anyMatch(setting -> setting != null && setting.names() != Setting.Names.OTHER);
+        }
+    };
+
     private final List<Group> groups = new ArrayList<>();
     private final Map<String, KeySpec> byName = new LinkedHashMap<>();
 
@@ -23,6 +30,11 @@ final class Keys {
         all().forEach(key -> add(key.name(), key));
         all().forEach(key -> key.aliases().forEach(alias -> add(alias, key)));
     }
+
+    static Group of(Class<? extends Record> type) { return GROUPS.get(type); }
+
+    /** Whether a key of a record names models or data sets. It also takes records without settings. */
+    static boolean haveHubNames(Class<? extends Record> type) { return HUB_NAMES.get(type); }
 
     /** The same keys with other defaults; unknown names are ignored. */
     Keys with(Map<String, String> defaults) {

@@ -66,6 +66,7 @@ record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offl
     }
 
     private static Optional<String> read(Path file) {
+        if (!Files.exists(file)) { return Optional.empty(); } // quicker than the exception
         try {
             return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
         } catch (IOException none) {

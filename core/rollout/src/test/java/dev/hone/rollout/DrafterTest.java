@@ -130,10 +130,11 @@ class DrafterTest {
         }
     }
 
-    /** With 6 prompts, requests wait for a slot. On dense weights, libtorch multiplies by an adapter. */
+    /** With 6 prompts, requests wait for a slot. libtorch computes DoRA, which would change bits. */
     @ParameterizedTest
-    @CsvSource({"2, false", "2, true", "6, false"})
-    void theDefaultDraftsChangeNoBit(int prompts, boolean adapted) {
+    @CsvSource({"2, none", "2, lora", "2, dora", "6, none"})
+    void theDefaultDraftsChangeNoBit(int prompts, String adapter) {
+        boolean dora = adapter.equals("dora");
         assumeTrue(NativeKernels.isLoaded(), "the native kernels are not built");
         GenerationConfig config = new GenerationConfig(50, 4, Sampling.of(0.4, 5),
                 new StoppingCriteria(Set.of(2), List.of()));
@@ -141,17 +142,17 @@ class DrafterTest {
         try (Decoder small = SmallModel.make(3);
                 Decoder model = Decoder.random(HubConfig.parse(small.config().json().put("hidden_size", 256)
                         .put("initializer_range", 0.1).toString()), 1, DType.FLOAT32, Device.CPU);
-                Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4), 1)) {
-            if (adapted) {
-                lora.on();
-            } else {
+                Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4).withDora(dora), 1)) {
+            if (adapter.equals("none")) {
                 lora.off();
+            } else {
+                lora.on();
             }
             RolloutEngine engine = RolloutEngine.builder(model).limits(limits).clock(() -> 0).build();
             RolloutEngine plain = RolloutEngine.builder(model).limits(limits).drafts(false).build();
             assertThat(samples(engine, prompts, config)).zipSatisfy(samples(plain, prompts, config),
                     (found, expected) -> assertThat(found.logProbs()).containsExactly(expected.logProbs()));
-            assertThat(engine.draftedTokens() == 0).isEqualTo(adapted);
+            assertThat(engine.draftedTokens() == 0).isEqualTo(dora);
             assertThat(plain.draftedTokens()).isZero();
         }
     }

@@ -26,6 +26,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.testkit.Floats;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
@@ -193,8 +194,8 @@ class VirtualTokensTest {
             try (Scope scope = Scope.open()) {
                 Tensor whole = model.head().logits(model.hidden(Tape.inference(),
                         TokenBatch.of(DecoderGoldenTest.pack(List.of(ints(text))), model.vocabulary(), Device.CPU)));
-                group.forEach(each -> assertThat(each.logits())
-                        .containsExactly(whole.narrow(0, each.at(), 1).toFloats(), within(2e-4f)));
+                group.forEach(each -> assertThat(Floats.largestDifference(each.logits(),
+                        whole.narrow(0, each.at(), 1).toFloats())).isLessThanOrEqualTo(2e-4f));
             }
         });
     }

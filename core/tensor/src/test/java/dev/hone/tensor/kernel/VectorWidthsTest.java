@@ -17,8 +17,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Repeats the tests of kernels in JVMs with the other vector widths and variants of the C kernels, and without the Vector
- * API. A processor without AVX-512 BF16 emulates it, so every machine covers it.
+ * Repeats the tests of kernels in JVMs with the other vector widths, and without the Vector API. A processor without
+ * AVX-512 BF16 emulates it, so every machine covers it. Variants of one width differ only in their products, which
+ * {@code PackedMatrixTest} runs with each variant.
  */
 @Tag("slow")
 class VectorWidthsTest {
@@ -31,9 +32,9 @@ class VectorWidthsTest {
     Path folder;
 
     static Stream<String> options() {
-        Stream<String> variants = KernelSets.all().keySet().stream()
-                .filter(name -> !name.equals(NativeKernels.choice().text()) && !name.equals(KernelSets.EMULATED))
-                .map(name -> VECTORS + "-XX:UseAVX=" + (name.equals("avx2") ? 2 : 3) + " -Dhone.kernels=" + name);
+        boolean wide = NativeKernels.lanes() == 16;
+        Stream<String> variants = Stream.of(wide ? "avx2" : "avx512").filter(KernelSets.all()::containsKey)
+                .map(name -> VECTORS + "-XX:UseAVX=" + (wide ? 2 : 3) + " -Dhone.kernels=" + name);
         Stream<String> emulated = Stream.of(VECTORS + "-Dhone.kernels=" + KernelSets.EMULATED)
                 .filter(_ -> !KernelSets.all().containsKey("avx512bf16"));
         return Stream.of(variants, emulated,

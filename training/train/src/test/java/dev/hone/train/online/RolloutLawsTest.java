@@ -36,6 +36,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
+import dev.hone.testkit.Floats;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.TokenRules;
@@ -198,8 +199,8 @@ class RolloutLawsTest {
             metrics.forEach((name, value) -> assertThat(value).as(name).isCloseTo(other.metrics.get(name),
                     within(1e-4)));
             assertThat(gradients.keySet()).isEqualTo(other.gradients.keySet());
-            gradients.forEach((name, values) -> assertThat(values).as(name)
-                    .containsExactly(other.gradients.get(name), within(2e-5f)));
+            gradients.forEach((name, values) -> assertThat(Floats.largestDifference(values, other.gradients.get(name)))
+                    .as(name).isLessThanOrEqualTo(2e-5f));
         }
     }
 
