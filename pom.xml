@@ -453,6 +453,14 @@
       </build>
     </profile>
     <profile>
+      <!-- Only for .ci/compile, which asks for the class path of the static checks. -->
+      <id>checkers</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- ./mvnw install -Dquickly: all artifacts without checks, tests and Javadoc. The steps for tests have no phase,
            because Maven would fetch their libraries even for a skipped step. -->
       <id>quickly</id>

@@ -11,14 +11,16 @@
   </parent>
   <artifactId>hone-suite</artifactId>
   <name>hone-suite</name>
-  <description>Runs the tests of most modules in the same two JVMs. Each new JVM loads libtorch and compiles the kernels
+  <description>Runs the tests of most modules in the same few JVMs. Each new JVM loads libtorch and compiles the kernels
     again, which takes longer than the tests of a small module.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>
-    <hone.forks>3</hone.forks>
+    <!-- An option for the folder of temporary files, which .ci/run sets. -->
+    <hone.temporary/>
+    <argLine>${hone.temporary}</argLine>
   </properties>
 
   <dependencies>
@@ -92,4 +94,12 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The slow tests often wait for processes and browsers. A third JVM uses that time. -->
+      <id>slow</id>
+      <properties><hone.forks>3</hone.forks></properties>
+    </profile>
+  </profiles>
 </project>
