@@ -15,8 +15,9 @@ enum {
 
 /* Prefetches four vectors, unless there is no next tile. */
 INLINE void prefetch_four(const int narrow, const char *next, long first) {
-    const long size = narrow ? 2 : 4;
-    UNROLLED for (long bytes = 0; next && bytes < 4 * size * LANES; bytes += LINE) prefetch(next, size * first + bytes);
+    if (!next) return;
+    const long size = narrow ? 2 : 4, length = 4 * size * LANES;
+    UNROLLED for (long bytes = 0; bytes < length; bytes += LINE) prefetch(next, size * first + bytes);
 }
 
 INLINE void score(const int narrow, const int count, const char *keys, long size, const float *queries, float *scores,

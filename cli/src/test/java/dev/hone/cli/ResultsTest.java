@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
@@ -31,6 +32,18 @@ class ResultsTest {
         write(file, 1, true);
         assertThat(file).hasContent("{\"row\":0}");
         assertThat(folder.toFile().list()).containsExactly("scores.jsonl");
+    }
+
+    @Test
+    void aFileInSharedMemoryIsNoDevice() throws IOException {
+        assumeTrue(Files.isWritable(Path.of("/dev/shm")));
+        Path file = Files.writeString(Files.createTempFile(Path.of("/dev/shm"), "scores", ".jsonl"), "earlier\n");
+        try {
+            write(file, 2, false);
+            assertThat(file).hasContent("earlier");
+        } finally {
+            Files.delete(file);
+        }
     }
 
     @Test

@@ -83,6 +83,11 @@ public final class AtomicFiles {
 
     public static void createFolder(Path folder) { writing(folder, () -> Files.createDirectories(folder)); }
 
+    /** Whether a path names a device or an open stream, such as {@code /dev/stdout}. {@code /dev/shm} has ordinary files. */
+    public static boolean isDevice(Path path) {
+        return path.startsWith("/dev") && !path.startsWith("/dev/shm") || path.startsWith("/proc");
+    }
+
     public static Path folderOf(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         return parent == null ? path.toAbsolutePath() : parent;

@@ -31,7 +31,7 @@ public final class Results implements AutoCloseable {
         this.existed = Files.exists(given);
         try {
             // Pipes and devices are written directly, also if /dev/stdout leads to a file.
-            boolean replaces = Files.isRegularFile(given) && !given.startsWith("/dev") && !given.startsWith("/proc");
+            boolean replaces = Files.isRegularFile(given) && !AtomicFiles.isDevice(given);
             if (replaces && !Files.isWritable(given)) { throw new AccessDeniedException(given.toString()); }
             this.file = replaces ? given.toRealPath() : given;
             this.written = replaces ? this.file.resolveSibling("." + this.file.getFileName() + ".tmp") : given;

@@ -246,7 +246,7 @@ public final class Rlhf {
 
     private void create(RlhfSettings local) {
         new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
-                settings.out() + " with the model of another run", "a new folder", "Choose another --out.").done();
+                settings.out(), "a folder without the model of another run", "Choose another --out.").done();
         Map<String, String> digests = InputDigests.of(List.of(local));
         RlhfData data = writeRows(local, methods, notes);
         method = data.method();

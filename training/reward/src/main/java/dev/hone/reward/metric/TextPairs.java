@@ -41,7 +41,7 @@ final class TextPairs implements AutoCloseable {
         TextPairs pairs = new TextPairs(RewardModel.load(path, DType.FLOAT32, Device.here(device)), tokenizer);
         try {
             new Checks().require(fits.test(pairs.labels()) && pairs.model.backbone() instanceof Encoder, "path",
-                    path + " with the labels " + String.join(", ", pairs.labels()), expected, advice).done();
+                    "the labels " + String.join(", ", pairs.labels()) + " in " + path, expected, advice).done();
         } catch (RuntimeException unfit) {
             pairs.close();
             throw unfit;

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardText;
@@ -28,7 +29,7 @@ public record Judges(Path cache, Consumer<String> notes) {
 
     /** For a command that writes one file. If it prints its results, the replies go to the user's cache folder. */
     public static Judges beside(Optional<Path> out, Consumer<String> notes) {
-        return out.filter(file -> !file.startsWith("/dev") && !file.startsWith("/proc"))
+        return out.filter(file -> !AtomicFiles.isDevice(file))
                 .map(file -> new Judges(Path.of(file + "." + FILE), notes))
                 .orElseGet(() -> in(Optional.ofNullable(System.getenv("XDG_CACHE_HOME")).filter(home -> !home.isBlank())
                         .map(Path::of).orElse(Path.of(System.getProperty("user.home"), ".cache")).resolve("hone"),

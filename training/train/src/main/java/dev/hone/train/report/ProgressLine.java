@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 
 /**
@@ -95,7 +96,7 @@ public final class ProgressLine implements RunListener, MetricSink {
         // available.
         Path standardError = Path.of("/proc/self/fd/2");
         try {
-            return !Files.isSymbolicLink(standardError) || Files.readSymbolicLink(standardError).startsWith("/dev");
+            return !Files.isSymbolicLink(standardError) || AtomicFiles.isDevice(Files.readSymbolicLink(standardError));
         } catch (IOException unknown) {
             return true;
         }
