@@ -107,7 +107,7 @@ public final class Hub {
     }
 
     /** Returns the cache folder for the files of the hub. */
-    public static Path cache() { return HubSettings.here(false).cache(); }
+    public static Path cache() { return HubSettings.cacheFolder(); }
 
     /** Returns the cache folder for files that Hone derives from models, next to the cache of the hub's files. */
     public static Path made() { return cache().resolveSibling("hone"); }

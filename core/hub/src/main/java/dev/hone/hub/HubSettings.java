@@ -29,26 +29,42 @@ record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offl
      *
      * @param writes whether the command needs the token, so that {@code HF_HUB_DISABLE_IMPLICIT_TOKEN} is ignored
      */
-    static HubSettings here(boolean writes) {
-        return of(name -> Optional.ofNullable(System.getProperty(name, System.getenv(name))), writes);
-    }
+    static HubSettings here(boolean writes) { return of(HubSettings::variable, writes); }
+
+    /** Returns the cache folder of this process. It reads no file. */
+    static Path cacheFolder() { return cache(given(HubSettings::variable)); }
 
     static HubSettings of(Function<String, Optional<String>> variables, boolean writes) {
-        Function<String, Optional<String>> given = name -> variables.apply(name).map(String::strip)
-                .filter(value -> !value.isEmpty());
+        Function<String, Optional<String>> given = given(variables);
         Predicate<String> on = name -> given.apply(name).filter(value -> TRUE.contains(value.toLowerCase(Locale.ROOT)))
                 .isPresent();
-        Path home = given.apply("HF_HOME").map(HubSettings::path)
-                .orElseGet(() -> path(given.apply("XDG_CACHE_HOME").orElse("~/.cache")).resolve("huggingface"));
-        Path cache = given.apply("HF_HUB_CACHE").or(() -> given.apply("HUGGINGFACE_HUB_CACHE")).map(HubSettings::path)
-                .orElseGet(() -> home.resolve("hub"));
-        Path tokenFile = given.apply("HF_TOKEN_PATH").map(HubSettings::path).orElseGet(() -> home.resolve("token"));
+        Path tokenFile = given.apply("HF_TOKEN_PATH").map(HubSettings::path)
+                .orElseGet(() -> home(given).resolve("token"));
         return new HubSettings(endpoint(given.apply("HF_ENDPOINT").orElse("https://huggingface.co")),
-                cache.toAbsolutePath(), given.apply("HF_TOKEN").map(secret -> new Token(secret, "HF_TOKEN"))
+                cache(given), given.apply("HF_TOKEN").map(secret -> new Token(secret, "HF_TOKEN"))
                         .or(() -> read(tokenFile).map(secret -> new Token(secret, tokenFile.toString())))
                         .filter(token -> writes || !on.test("HF_HUB_DISABLE_IMPLICIT_TOKEN")),
                 on.test("HF_HUB_OFFLINE") || on.test("TRANSFORMERS_OFFLINE"),
                 !on.test("HF_HUB_DISABLE_SYMLINKS"));
+    }
+
+    private static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getProperty(name, System.getenv(name)));
+    }
+
+    /** An empty variable counts as unset. */
+    private static Function<String, Optional<String>> given(Function<String, Optional<String>> variables) {
+        return name -> variables.apply(name).map(String::strip).filter(value -> !value.isEmpty());
+    }
+
+    private static Path home(Function<String, Optional<String>> given) {
+        return given.apply("HF_HOME").map(HubSettings::path)
+                .orElseGet(() -> path(given.apply("XDG_CACHE_HOME").orElse("~/.cache")).resolve("huggingface"));
+    }
+
+    private static Path cache(Function<String, Optional<String>> given) {
+        return given.apply("HF_HUB_CACHE").or(() -> given.apply("HUGGINGFACE_HUB_CACHE")).map(HubSettings::path)
+                .orElseGet(() -> home(given).resolve("hub")).toAbsolutePath();
     }
 
     private static URI endpoint(String address) {
@@ -66,7 +82,6 @@ record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offl
     }
 
     private static Optional<String> read(Path file) {
-        if (!Files.exists(file)) { return Optional.empty(); } // quicker than the exception
         try {
             return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
         } catch (IOException none) {

@@ -95,18 +95,11 @@ public final class Vectors {
 
     /** Rounds to bfloat16, to nearest and ties to even, as libtorch does. */
     public static ShortVector round(FloatVector wide) {
-        return (ShortVector) rounded(wide).lanewise(VectorOperators.LSHR, 16).convertShape(VectorOperators.I2S, SHORTS,
-                0);
-    }
-
-    /**
-     * As {@link #round}, with the bfloat16 number in the upper half of each lane and undefined bits in the lower half.
-     */
-    public static IntVector rounded(FloatVector wide) {
         IntVector bits = wide.reinterpretAsInts();
         IntVector even = bits.lanewise(VectorOperators.LSHR, 16).and(1);
         // the addition would carry a NaN's payload into the sign
-        return bits.add(0x7fff).add(even).blend(0x7fc00000, wide.test(VectorOperators.IS_NAN).cast(INTS));
+        IntVector rounded = bits.add(0x7fff).add(even).blend(0x7fc00000, wide.test(VectorOperators.IS_NAN).cast(INTS));
+        return (ShortVector) rounded.lanewise(VectorOperators.LSHR, 16).convertShape(VectorOperators.I2S, SHORTS, 0);
     }
 
     /** Returns the sum of the lanes in a fixed order; {@code reduceLanes} does not define its order. */

@@ -89,13 +89,8 @@ public final class MatrixKernels {
     }
 
     /** As {@link #panels}, for a few padded rows in float32 and floating-point weights. */
-    public void direct(Operands operands, long from, long end) {
-        call(direct, operands, from, end, false, false, false);
-    }
-
-    /** As {@link #direct}, but adds to the result. */
-    public void addDirect(Operands operands, long from, long end) {
-        call(direct, operands, from, end, true, false, false);
+    public void direct(Operands operands, long from, long end, boolean adds) {
+        call(direct, operands, from, end, adds, false, false);
     }
 
     /** As {@link #direct}, but rows, weights and result are in bfloat16. */

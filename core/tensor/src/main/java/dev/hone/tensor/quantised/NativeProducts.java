@@ -52,7 +52,7 @@ final class NativeProducts {
             long padded = padded(x, DType.FLOAT32);
             Operands[] operands = operands(_ -> padded, rows, result, Float.BYTES);
             ColumnShares.each(rows, widths, outputs,
-                    share -> kernels.direct(operands[share.part()], share.from(), share.end()));
+                    share -> kernels.direct(operands[share.part()], share.from(), share.end(), false));
         } else {
             panels(x, result);
         }

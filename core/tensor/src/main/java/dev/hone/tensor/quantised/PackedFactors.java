@@ -111,10 +111,8 @@ public final class PackedFactors implements AutoCloseable {
         ColumnShares.each(rows, widths, Integer.MAX_VALUE, share -> {
             if (dtype == DType.BFLOAT16) {
                 kernels.narrowDirect(parts[share.part()], share.from(), share.end(), adds);
-            } else if (adds) {
-                kernels.addDirect(parts[share.part()], share.from(), share.end());
             } else {
-                kernels.direct(parts[share.part()], share.from(), share.end());
+                kernels.direct(parts[share.part()], share.from(), share.end(), adds);
             }
         });
     }

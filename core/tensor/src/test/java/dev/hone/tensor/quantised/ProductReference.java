@@ -120,7 +120,7 @@ public final class ProductReference {
             buffers.compare("round, integers", y, layout.levels().length > 0 ? ROUNDED_LEVELS : ROUNDED,
                     n -> expected[n]);
         } else {
-            kernels.direct(operands(buffers.address(x), rows, y), 0, outputs);
+            kernels.direct(operands(buffers.address(x), rows, y), 0, outputs, false);
             buffers.compare("direct", y, EXACT, n -> expected[n]);
         }
         float[] gradient = buffers.numbers(rows * outputs);
