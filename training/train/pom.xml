@@ -13,7 +13,7 @@
   <name>hone-train</name>
   <description>Training and evaluation: the trainer, optimizers, checkpoints, reports, benchmarks and the verdict.</description>
 
-  <properties><maven.compiler.release/><skipTests>${hone.inSuite}</skipTests></properties>
+  <properties><skipTests>${hone.inSuite}</skipTests></properties>
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId></dependency>
@@ -43,24 +43,6 @@
       <resource><directory>src/main/resources</directory><filtering>false</filtering><excludes><exclude>**/version.properties</exclude></excludes></resource>
     </resources>
     <plugins>
-      <plugin>
-        <!-- Interrupts needs sun.misc.Signal, which has no replacement, and javac warns at each use. Its test has 24 uses.
-             The option that turns this off works only in a javac of its own, and without the option release. -->
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution><id>default-compile</id><configuration><release>25</release></configuration></execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <fork>true</fork>
-              <source>25</source>
-              <target>25</target>
-              <compilerArgs combine.children="append"><arg>-XDignore.symbol.file</arg></compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin><artifactId>maven-javadoc-plugin</artifactId><configuration><release>25</release></configuration></plugin>
       <plugin>
         <!-- The commit that hone version prints. -->
         <groupId>io.github.git-commit-id</groupId>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +23,7 @@ class ManyRowsTest {
         List<String> command = ChildJvm.optimised(Program.class, "-Xmx" + System.getProperty("hone.rowHeap", "40m"),
                 "--add-modules=jdk.incubator.vector");
         String method = System.getProperty("hone.rowMethod", "sft");
-        ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(command), method, "" + rows,
+        ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(ClassArchive.addTo(command)), method, "" + rows,
                 folder.resolve("small").toString());
         assertThat(result.exitCode()).as(result.errors()).isZero();
         assertThat(result.output() + result.errors()).contains("STOPPED after 3 of " + rows / 8 + " steps");

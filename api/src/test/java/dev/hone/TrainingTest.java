@@ -12,6 +12,7 @@ import module java.base;
 import dev.hone.Tiny.Order;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -66,7 +67,7 @@ class TrainingTest {
 
     @Test
     void printsNothingAndLeavesNoThread() throws Exception {
-        ChildJvm.Result result = ChildJvm.run(Host.class);
+        ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(ClassArchive.addTo(ChildJvm.command(Host.class))));
         assertThat(result.exitCode()).as(result.errors()).isZero();
         // The JVM warns, and so does SLF4J in an application without a provider.
         assertThat(result.errors().lines().filter(line -> !line.matches("(WARNING|SLF4J\\(W\\)): .*"))).isEmpty();

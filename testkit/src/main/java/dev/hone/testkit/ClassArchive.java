@@ -36,6 +36,7 @@ public final class ClassArchive {
     /** Archives the classes that a short training run loads. */
     private static void write(Path archive, List<String> java, List<File> jars) throws IOException {
         ProcessBuilder training = new ProcessBuilder(new ArrayList<>(java));
+        training.command().removeIf(option -> option.startsWith("-Xmx")); // the first caller may test a small heap
         training.command().add(1, "-XX:ArchiveClassesAtExit=" + archive);
         ChildJvm.Result result = ChildJvm.run(training, joined(jars.stream()), MAIN, "dpo", "--model",
                 Golden.path("runs", "init").toString(), "--data", Clone.path("examples/capital-pairs.jsonl").toString(),

@@ -14,6 +14,7 @@ import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.pages.TestBrowser;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.testkit.QuickChildren;
 import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.AfterEach;
@@ -58,8 +59,9 @@ class RatingRoundsPageTest {
     /** Starts {@code hone} in a process, and returns the link that it prints. */
     private String start(List<String> words) throws IOException {
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(Stream.concat(ChildJvm.optimised(Main.class).stream(), words.stream())
-                .toList()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process process = new ProcessBuilder(
+                Stream.concat(ClassArchive.addTo(ChildJvm.command(Main.class)).stream(), words.stream()).toList())
+                .redirectErrorStream(true).redirectOutput(log.toFile()).start();
         processes.add(process);
         Pattern link = Pattern.compile("(http://\\S+/login\\?code=\\w+)\\W");
         String text = patiently().until(() -> Files.readString(log),

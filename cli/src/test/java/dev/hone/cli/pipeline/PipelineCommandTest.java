@@ -10,18 +10,21 @@ import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.resume.LegacyDigest;
 import dev.hone.pipeline.resume.PipelineState;
+import dev.hone.testkit.QuickChildren;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Pipelines of toy size: every mistake is told before anything runs, what is done stays, what was interrupted goes on.
  */
 @Tag("slow")
+@ExtendWith(QuickChildren.class)
 class PipelineCommandTest {
     @TempDir
     Path folder;

@@ -8,6 +8,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.pages.Pages;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.train.settings.ColumnSettings;
 import tools.jackson.databind.JsonNode;
 
@@ -38,7 +39,7 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
 
     /** Starts the program. */
     public static Process process(String... arguments) throws IOException {
-        List<String> command = ChildJvm.command(AnnotationServer.class);
+        List<String> command = ClassArchive.addTo(ChildJvm.command(AnnotationServer.class));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }

@@ -11,6 +11,8 @@ import module java.net.http;
 import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,14 +62,12 @@ class BootVersionsTest {
         return REPOSITORY.resolve("dev/hone", artifact, VERSION, artifact + "-" + VERSION + ".jar");
     }
 
-    static Set<String> versions() { return SPRING_AI.keySet(); }
-
     static Set<String> chosenVersions() {
         return Optional.ofNullable(System.getProperty("boot")).map(given -> Set.of(given.split(",")))
-                .orElse(versions());
+                .orElse(SPRING_AI.keySet());
     }
 
-    private void copyExample(String boot) throws IOException {
+    private static void copyExample(String boot, Path project) throws IOException {
         Path example = ROOT.resolve("examples/ticket-service");
         copy(example.resolve("src"), project.resolve("src"));
         copy(example.resolve("tickets.csv"), project.resolve("tickets.csv"));
@@ -76,14 +76,26 @@ class BootVersionsTest {
                 .replaceFirst("(<spring-ai.version>)[^<]+", "$1" + SPRING_AI.get(boot)));
     }
 
-    /** Covers all libraries of {@code dev.hone:hone}, in the versions that the BOM selects. */
-    @ParameterizedTest
-    @MethodSource("versions")
-    void honeAndItsLibrariesLink(String boot) throws Exception {
-        copyExample(boot);
+    /** Covers all libraries of {@code dev.hone:hone}, in the versions that the BOM selects. One build resolves them. */
+    @TestFactory
+    Stream<DynamicTest> honeAndItsLibrariesLink() throws Exception {
+        StringBuilder modules = new StringBuilder();
+        for (String boot : SPRING_AI.keySet()) {
+            copyExample(boot, project.resolve(boot));
+            Path pom = project.resolve(boot).resolve("pom.xml");
+            Files.writeString(pom, Files.readString(pom).replace(">ticket-service<", ">service-" + boot + "<"));
+            modules.append("<module>").append(boot).append("</module>");
+        }
+        Files.writeString(project.resolve("pom.xml"), """
+                <project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>services</artifactId>
+                <version>1</version><packaging>pom</packaging><modules>%s</modules></project>""".formatted(modules));
         run(project, command(MAVEN, "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
                 "-Dmdep.outputFile=classpath"));
-        List<Path> classPath = Stream.of(Files.readString(project.resolve("classpath")).split(File.pathSeparator))
+        return SPRING_AI.keySet().stream().map(boot -> DynamicTest.dynamicTest(boot, () -> assertLinks(boot)));
+    }
+
+    private void assertLinks(String boot) throws IOException {
+        List<Path> classPath = Stream.of(Files.readString(project.resolve(boot, "classpath")).split(File.pathSeparator))
                 .map(Path::of).toList();
         Set<String> artifacts = new HashSet<>(Set.of("hone", "hone-spring-boot-starter"));
         try (JarFile hone = new JarFile(jar("hone").toFile())) {
@@ -91,6 +103,7 @@ class BootVersionsTest {
                     .forEach(name -> artifacts.add(artifact(name)));
         }
         assertThat(classPath.stream().map(BootVersionsTest::artifact)).contains("duckdb_jdbc", "icu4j", "mkl");
+        assertThat(classPath).anyMatch(jar -> jar.endsWith("spring-boot-" + boot + ".jar"));
         List<String> missing = new ArrayList<>();
         try (Linkage linkage = new Linkage(classPath)) {
             for (Path jar : classPath) {
@@ -110,7 +123,7 @@ class BootVersionsTest {
     @ParameterizedTest
     @MethodSource("chosenVersions")
     void thePackagedServiceAnswers(String boot) throws Exception {
-        copyExample(boot);
+        copyExample(boot, project);
         copy(ROOT.resolve("testing/installed/projects/boot"), project.resolve("src/main/java/tickets"));
         copy(ROOT.resolve("integrations/spring-boot/src/test/java"), project.resolve("src/test/java"));
         copy(TINY, project.resolve("src/main/resources/models/tiny"));

@@ -11,6 +11,7 @@ final class Linkage implements AutoCloseable {
     private final URLClassLoader files;
     private final Set<String> packages = new HashSet<>();
     private final Map<String, Optional<ClassModel>> classes = new HashMap<>();
+    private final Map<String, Set<String>> members = new HashMap<>();
 
     Linkage(List<Path> classPath) throws IOException {
         List<URL> entries = new ArrayList<>();
@@ -57,12 +58,15 @@ final class Linkage implements AutoCloseable {
     private boolean has(String owner, MemberRefEntry member) {
         ClassModel type = read(owner).orElse(null);
         if (type == null) { return true; }
-        String wanted = member.name().stringValue() + member.type();
-        return Stream.concat(type.methods().stream().map(each -> each.methodName().stringValue() + each.methodType()),
-                type.fields().stream().map(each -> each.fieldName().stringValue() + each.fieldType()))
-                .anyMatch(wanted::equals)
+        return members.computeIfAbsent(owner, _ -> declared(type)).contains(member.name().stringValue() + member.type())
                 || Stream.concat(type.superclass().stream(), type.interfaces().stream())
                         .anyMatch(parent -> has(parent.asInternalName(), member));
+    }
+
+    private static Set<String> declared(ClassModel type) {
+        return Stream.concat(type.methods().stream().map(each -> each.methodName().stringValue() + each.methodType()),
+                type.fields().stream().map(each -> each.fieldName().stringValue() + each.fieldType()))
+                .collect(Collectors.toSet());
     }
 
     private Optional<ClassModel> read(String name) {

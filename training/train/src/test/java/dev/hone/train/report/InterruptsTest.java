@@ -3,28 +3,53 @@ package dev.hone.train.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
-import sun.misc.Signal;
-import sun.misc.SignalHandler;
 
 class InterruptsTest {
-    private static final List<Signal> ENDING = List.of(new Signal("INT"), new Signal("TERM"), new Signal("HUP"));
+    private static final List<Signal> ENDING = List.of(new Signal("INT", 2), new Signal("TERM", 15),
+            new Signal("HUP", 1));
 
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
     private final BlockingQueue<Integer> halted = new LinkedBlockingQueue<>();
 
-    /**
-     * A JVM that was started with a signal ignored, as jobs in the background of a shell or of nohup are, never
-     * hears of it.
-     */
-    private static boolean ignored(Signal signal) {
-        SignalHandler before = Signal.handle(signal, arrived -> {});
-        Signal.handle(signal, before);
-        return before.equals(SignalHandler.SIG_IGN);
+    /** Calls {@code sun.misc.Signal} by reflection, because javac warns at each use of that class. */
+    private record Signal(String name, int number) {
+        private static final Class<?> TYPE = reflect(() -> Class.forName("sun.misc.Signal"));
+        private static final Class<?> HANDLER = reflect(() -> Class.forName("sun.misc.SignalHandler"));
+
+        private static <T> T reflect(Callable<T> call) {
+            try {
+                return call.call();
+            } catch (Exception failure) {
+                throw new AssertionError(failure);
+            }
+        }
+
+        private Object instance() { return reflect(() -> TYPE.getConstructor(String.class).newInstance(name)); }
+
+        void raise() { reflect(() -> TYPE.getMethod("raise", TYPE).invoke(null, instance())); }
+
+        /** Returns the former handler. */
+        Object handle(Object handler) {
+            return reflect(() -> TYPE.getMethod("handle", TYPE, HANDLER).invoke(null, instance(), handler));
+        }
+
+        /** Adds the name to a queue when the signal arrives. Returns the former handler. */
+        Object report(Queue<String> arrived) {
+            return handle(Proxy.newProxyInstance(null, new Class<?>[]{HANDLER}, (_, _, _) -> arrived.add(name)));
+        }
+
+        /** A JVM that was started with a signal ignored never gets it. Shells and nohup start background jobs so. */
+        boolean isIgnored() {
+            Object before = report(new ConcurrentLinkedQueue<>());
+            handle(before);
+            return reflect(() -> HANDLER.getField("SIG_IGN").get(null)).equals(before);
+        }
     }
 
     private static List<Signal> heeded() {
-        List<Signal> heeded = ENDING.stream().filter(signal -> !ignored(signal)).toList();
+        List<Signal> heeded = ENDING.stream().filter(signal -> !signal.isIgnored()).toList();
         assertThat(heeded).as("signals that this process was not started to ignore").isNotEmpty();
         return heeded;
     }
@@ -38,14 +63,14 @@ class InterruptsTest {
             assertThat(interrupts.requested()).isFalse();
             assertThat(interrupts.exitCode()).isEmpty();
             ENDING.stream().filter(signal -> !heeded.contains(signal)).forEach(Signal::raise);
-            Signal.raise(one);
-            assertThat(told.poll(1, TimeUnit.MINUTES)).isEqualTo("SIG" + one.getName());
+            one.raise();
+            assertThat(told.poll(1, TimeUnit.MINUTES)).isEqualTo("SIG" + one.name());
             assertThat(interrupts.requested()).isTrue();
-            assertThat(interrupts.exitCode()).contains(128 + one.getNumber());
+            assertThat(interrupts.exitCode()).contains(128 + one.number());
             assertThat(halted).isEmpty();
-            Signal.raise(other);
-            assertThat(halted.poll(1, TimeUnit.MINUTES)).isEqualTo(128 + other.getNumber());
-            assertThat(interrupts.exitCode()).contains(128 + one.getNumber());
+            other.raise();
+            assertThat(halted.poll(1, TimeUnit.MINUTES)).isEqualTo(128 + other.number());
+            assertThat(interrupts.exitCode()).contains(128 + one.number());
         }
     }
 
@@ -53,14 +78,14 @@ class InterruptsTest {
     void closingGivesTheSignalsBack() throws InterruptedException {
         for (Signal signal : heeded()) {
             BlockingQueue<String> former = new LinkedBlockingQueue<>();
-            SignalHandler before = Signal.handle(signal, arrived -> former.add(arrived.getName()));
+            Object before = signal.report(former);
             try {
                 Interrupts.listen(told::add, halted::add).close();
-                Signal.raise(signal);
-                assertThat(former.poll(1, TimeUnit.MINUTES)).isEqualTo(signal.getName());
+                signal.raise();
+                assertThat(former.poll(1, TimeUnit.MINUTES)).isEqualTo(signal.name());
                 assertThat(told).isEmpty();
             } finally {
-                Signal.handle(signal, before);
+                signal.handle(before);
             }
         }
     }

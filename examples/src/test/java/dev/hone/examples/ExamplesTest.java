@@ -1,7 +1,10 @@
+package dev.hone.examples;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -9,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples as a reader would run them, one after the other, in a folder that looks like a clone. */
+/**
+ * The examples as a reader would run them, one after the other, in a folder that looks like a clone. Without a package,
+ * this long class would begin last in the suite.
+ */
 @Tag("slow")
 class ExamplesTest {
     private static final List<String> WHOLE = List.of("Sft", "FirstChat", "Dpo", "RewardModel", "GrpoRule", "Train",
@@ -24,11 +30,18 @@ class ExamplesTest {
             for (String name : WHOLE) {
                 try (PrintStream out = new PrintStream(name + ".out", StandardCharsets.UTF_8)) {
                     System.setOut(out);
-                    Class.forName(name).getDeclaredMethod("main").invoke(instance(name));
+                    method(name, "main").invoke(instance(name));
                 }
             }
-            Class.forName("Compiler").getDeclaredMethod("learn", int.class).invoke(instance("Compiler"), 1);
-            ToolUse.learn(Path.of("runs/tools"), 1, 20, 1, 16);
+            method("Compiler", "learn").invoke(instance("Compiler"), 1);
+            method("ToolUse", "learn").invoke(null, Path.of("runs/tools"), 1, 20, 1, 16);
+        }
+
+        private static Method method(String example, String name) throws ClassNotFoundException {
+            Method method = Stream.of(Class.forName(example).getDeclaredMethods())
+                    .filter(each -> each.getName().equals(name)).findFirst().orElseThrow();
+            method.setAccessible(true);
+            return method;
         }
 
         private static Object instance(String name) throws ReflectiveOperationException {
@@ -45,8 +58,10 @@ class ExamplesTest {
             Files.createSymbolicLink(folder.resolve(name), Clone.path(name).toAbsolutePath());
         }
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(ChildJvm.optimised(Reader.class, "--add-modules=jdk.incubator.vector",
-                "-Dhone.threads=1")).directory(folder.toFile()).redirectErrorStream(true)
+        Process process = new ProcessBuilder(
+                ClassArchive.addTo(ChildJvm.optimised(Reader.class, "--add-modules=jdk.incubator.vector",
+                        "-Dhone.threads=1")))
+                .directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile()).start();
         try {
             assertThat(process.waitFor()).as(Files.readString(log)).isZero();
