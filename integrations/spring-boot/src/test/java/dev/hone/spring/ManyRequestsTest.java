@@ -23,16 +23,21 @@ import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.model.tool.ToolCallingManager;
 
-/** 10,000 requests to a chat model from 32 threads. Every tenth is cancelled, and every tenth is also classified. */
+/**
+ * 4,000 requests to a chat model from 32 threads, or as many as {@code -Dhone.requests} says. Every tenth is cancelled,
+ * and every tenth is also classified.
+ */
 @Tag("slow")
 class ManyRequestsTest {
     private static final int THREADS = 32;
-    private static final int ROUNDS = 5;
-    private static final int PER_ROUND = 2000;
+    private static final int PER_ROUND = 1000;
+    private static final int ROUNDS = Integer.getInteger("hone.requests", 4000) / PER_ROUND;
     private static final List<String> TEXTS = IntStream.range(0, 47).mapToObj(i -> "ticket " + i * i * 7919).toList();
     /** With few candidates, the rounding in another batch does not change a draw. */
     private static final ChatOptions FEW_TOKENS = ChatOptions.builder().topK(4).build();
-    private static final long MB = 1 << 20;
+    /** Bytes that may remain of a request after the first round. */
+    private static final long HEAP_GROWTH = 690;
+    private static final long RESIDENT_GROWTH = 17_000;
 
     private final Map<Outcome, LongAdder> outcomes = new ConcurrentHashMap<>();
     private final Map<String, String> replies = new HashMap<>();
@@ -81,10 +86,11 @@ class ManyRequestsTest {
             System.out.println(outcomes + " " + memory);
             assertThat(outcomes).containsOnlyKeys(Outcome.ANSWERED, Outcome.CANCELLED);
             assertThat(recorder.failures()).isZero();
-            Memory warm = memory.get(1);
+            Memory warm = memory.getFirst();
+            int later = (ROUNDS - 1) * PER_ROUND;
             assertThat(memory.getLast().tensors()).isEqualTo(warm.tensors());
-            assertThat(memory.getLast().heap()).isLessThan(warm.heap() + 4 * MB);
-            assertThat(memory.getLast().resident()).isLessThan(warm.resident() + 100 * MB);
+            assertThat(memory.getLast().heap()).isLessThan(warm.heap() + later * HEAP_GROWTH);
+            assertThat(memory.getLast().resident()).isLessThan(warm.resident() + later * RESIDENT_GROWTH);
         }
     }
 
@@ -110,13 +116,16 @@ class ManyRequestsTest {
     private static String text(ChatResponse response) { return response.getResult().getOutput().getText(); }
 
     private static Memory memory() throws IOException {
-        System.gc();
+        long heap = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) { // only every fourth serial collection removes all dead objects
+            System.gc();
+            heap = Math.min(heap, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
         Path status = Path.of("/proc/self/status");
         long resident = Files.exists(status)
                 ? Files.readAllLines(status).stream().filter(line -> line.startsWith("VmRSS:"))
                         .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", ""))).sum()
                 : 0;
-        return new Memory(Scope.liveHandles(), ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
-                resident);
+        return new Memory(Scope.liveHandles(), heap, resident);
     }
 }

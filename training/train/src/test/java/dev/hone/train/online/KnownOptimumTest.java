@@ -93,14 +93,24 @@ class KnownOptimumTest {
         return LetterTask.normalised(weights.keySet(), weights::get);
     }
 
-    @ParameterizedTest
-    @ValueSource(doubles = {0.1, 10})
-    void aCostLimitIsMetInAnyUnit(double unit) throws IOException {
+    @Test
+    void aCostLimitIsMet() throws IOException {
         assertThat(LetterTask.mean(optimum(BETA), KnownOptimumTest::cost)).isGreaterThan(1.5 * LIMIT);
-        Map<String, Double> found = online("ppo-lag --kl_coef 0.5 --threshold " + unit * LIMIT, 150,
-                List.of(LetterTask.reward("letter", text -> unit * cost(text))));
+        Map<String, Double> found = limited(10, 150);
         assertOptimum(found, this::constrained, BETA);
         assertThat(LetterTask.mean(found, KnownOptimumTest::cost)).isCloseTo(LIMIT, within(0.03));
+    }
+
+    @Test
+    void theUnitOfACostChangesNothing() throws IOException {
+        Map<String, Double> small = limited(0.1, 8);
+        assertThat(LetterTask.divergence(small, start)).isGreaterThan(1e-3);
+        assertThat(LetterTask.divergence(small, limited(10, 8))).isLessThan(1e-7);
+    }
+
+    private Map<String, Double> limited(double unit, int steps) throws IOException {
+        return online("ppo-lag --overwrite true --kl_coef 0.5 --threshold " + unit * LIMIT, steps,
+                List.of(LetterTask.reward("letter", text -> unit * cost(text))));
     }
 
     /** The Lagrangian E[r − μ·c] − β·KL has its maximum at π ∝ π_ref·exp((r − μ·c)/β). Bisection finds μ with E[c] = limit. */

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every method that learns from rewards raises a simple one, and tells what it does on the way. */
+/**
+ * The methods that learn from rewards raise a simple one, and log their metrics. RLOO, REINFORCE, A2C and A*-PO must
+ * reach their optimum in {@code KnownOptimumTest} instead.
+ */
 @Tag("slow")
 class OnlineLearningTest {
     @TempDir
@@ -30,10 +33,10 @@ class OnlineLearningTest {
     @ValueSource(strings = {"grpo --num_generations 4", "gmpo --num_generations 4 --num_iterations 2",
             "grpo --num_generations 4 --num_iterations 2 --loss_type spo --scale_rewards mean",
             "grpo --num_generations 4 --entropy_advantage_alpha 0.2 --shortest_limit 3",
-            "target-po --num_generations 4", "a2po --beta2 0.05 --num_value_samples 4 --max_grad_norm 0",
-            "flowrl --num_generations 4 --flowrl_beta 3", "rloo --num_generations 4", "reinforce",
+            "target-po --num_generations 4",
+            "flowrl --num_generations 4 --flowrl_beta 3",
             "reinforce++ --num_mini_batches 2 --num_iterations 2",
-            "ppo --num_iterations 2", "ppo --critic shared", "a2c",
+            "ppo --num_iterations 2", "ppo --critic shared",
             "nlpo --num_iterations 2 --min_tokens_to_keep 1 --target_update_iterations 3"})
     void theRewardRises(String line) {
         OnlineRuns runs = OnlineRuns.in(folder);

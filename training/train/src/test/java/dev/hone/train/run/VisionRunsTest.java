@@ -164,8 +164,10 @@ class VisionRunsTest {
         String processor = name.equals("smolvlm") ? " --image_processor do_image_splitting=false" : "";
         List<String> tower = name.equals("gemma3") ? UNFROZEN.subList(0, 2) : UNFROZEN; // its projector has no modules
         Path frozen = run("sft", words(name + "-frozen", base, data, "--samples 3" + processor)).model();
-        Path full = run("sft", with(words(name + "-full", base, data, processor), UNFROZEN)).model();
-        Path lora = run("sft", with(words(name + "-lora", base, data, "--train_mode lora --lora_r 2"), tower)).model();
+        Path full = run("sft", with(words(name + "-full", base, data, "--verdict false" + processor), UNFROZEN))
+                .model();
+        Path lora = run("sft",
+                with(words(name + "-lora", base, data, "--verdict false --train_mode lora --lora_r 2"), tower)).model();
         assertThat(changed(base, frozen)).isNotEmpty().noneMatch(VisionRunsTest::sees);
         assertThat(changed(base, full)).anyMatch(each -> each.matches(".*patch_(embed|dense).*"))
                 .anyMatch(each -> each.matches(".*(projector|connector|merger|embedding_projection).*"));
