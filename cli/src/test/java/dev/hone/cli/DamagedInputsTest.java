@@ -54,7 +54,7 @@ class DamagedInputsTest {
     /** Runs cases in a process until all are done or it dies or hangs; gives the case to go on with. */
     private static long run(Path folder, long first, List<String> defects) throws Exception {
         Path log = folder.resolve(DamagedInputs.LOG);
-        try (HoneProcess process = HoneProcess.start(List.of(), DamagedInputs.class, folder.resolve("printed"),
+        try (HoneProcess process = HoneProcess.withoutVectors(List.of(), DamagedInputs.class, folder.resolve("printed"),
                 List.of(folder.toString(), Long.toString(SEED), Long.toString(first), Long.toString(CASES)))) {
             long size = -1;
             long since = 0;

@@ -9,13 +9,16 @@ import dev.hone.cli.main.HoneProcess;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointStore;
+import dev.hone.tensor.WithReferenceKernels;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ctrl-C and SIGTERM in the middle of a run: a checkpoint, the way on, and nothing lost. */
 @Tag("slow")
+@ExtendWith(WithReferenceKernels.class)
 class SftSignalTest {
     private static final long NEVER_REACHED = 10_000_000;
 

@@ -144,7 +144,7 @@ class JudgeCommandsTest {
 
         hangs = true;
         credit.set(610 - paid.size());
-        try (HoneProcess process = HoneProcess.start(List.of(), folder.resolve("log"),
+        try (HoneProcess process = HoneProcess.withoutVectors(List.of(), folder.resolve("log"),
                 List.of(label("out.jsonl", "")))) {
             process.await(() -> unanswered.get() == 8);
             process.kill();

@@ -35,21 +35,28 @@ public final class HoneProcess implements AutoCloseable {
     /** Starts another program of these tests. */
     public static HoneProcess start(List<String> before, Class<?> program, Path log, List<String> args)
             throws IOException {
-        String kernels = WithReferenceKernels.PROPERTY;
-        String same = System.getProperty(kernels, NativeKernels.isLoaded() ? "native" : "java");
-        return launch(before, program, log, args, "-D" + kernels + "=" + same, "--add-modules=jdk.incubator.vector");
+        String kernels = "-D" + WithReferenceKernels.PROPERTY + "=";
+        List<String> java = WithReferenceKernels.isSelected()
+                ? ChildJvm.command(program, kernels + "reference")
+                : ChildJvm.optimised(program, kernels + (NativeKernels.isLoaded() ? "native" : "java"),
+                        "--add-modules=jdk.incubator.vector");
+        return launch(before, java, log, args);
     }
 
     /** Starts it without the Vector API, which is slow in a short process. Its kernels round differently. */
     public static HoneProcess withoutVectors(List<String> before, Path log, List<String> args) throws IOException {
-        return launch(before, Main.class, log, args);
+        return withoutVectors(before, Main.class, log, args);
     }
 
-    private static HoneProcess launch(List<String> before, Class<?> program, Path log, List<String> args,
-            String... options) throws IOException {
-        List<String> java = ChildJvm.command(program, "--sun-misc-unsafe-memory-access=allow",
-                "-Djava.awt.headless=true", "-Dhone.threads=1");
-        java.addAll(1, List.of(options));
+    public static HoneProcess withoutVectors(List<String> before, Class<?> program, Path log, List<String> args)
+            throws IOException {
+        return launch(before, ChildJvm.command(program), log, args);
+    }
+
+    private static HoneProcess launch(List<String> before, List<String> java, Path log, List<String> args)
+            throws IOException {
+        java.addAll(1,
+                List.of("--sun-misc-unsafe-memory-access=allow", "-Djava.awt.headless=true", "-Dhone.threads=1"));
         List<String> command = new ArrayList<>(before);
         command.addAll(ClassArchive.addTo(java));
         command.addAll(args);

@@ -9,8 +9,10 @@ import dev.hone.config.io.Activity;
 import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import org.junit.jupiter.api.DynamicTest;
+import dev.hone.tensor.WithReferenceKernels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * settings change. {@code -Dhone.stops=52} draws each phase of each stage with each signal.
  */
 @Tag("slow")
+@ExtendWith(WithReferenceKernels.class)
 class RlhfStopTest {
     private static final int STOPS = Integer.getInteger("hone.stops", 4);
     private static final String PLANNING = "planning";

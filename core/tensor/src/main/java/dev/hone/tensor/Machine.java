@@ -2,6 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.tensor.system.JvmOptions;
 import dev.hone.tensor.system.Processor;
 import dev.hone.tensor.system.SystemFacts;
 
@@ -15,11 +16,13 @@ import dev.hone.tensor.system.SystemFacts;
  * @param java version and vendor of the running JDK
  */
 public record Machine(int processors, String cpu, long memoryBytes, String os, String java) {
-    private static final boolean VECTORS = ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
+    private static final boolean VECTORS = ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
+            && JvmOptions.optimises();
 
     /**
-     * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which speeds up norms, losses,
-     * optimizers and recurrent layers. The C kernels do not need it.
+     * Whether Hone uses the Vector API, which speeds up norms, losses, optimizers and recurrent layers. It needs
+     * {@code --add-modules=jdk.incubator.vector}, and the optimising compiler: without it, plain loops are faster. The C
+     * kernels need neither.
      */
     public static boolean vectors() { return VECTORS; }
 

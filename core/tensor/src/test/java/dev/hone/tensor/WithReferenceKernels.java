@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Selects the reference kernels for a test. Tests that start processes use it for speed: in a new JVM, a step of a tiny
- * model takes ten times as long with the Vector API, until the optimising compiler has compiled the kernels.
+ * Selects the reference kernels for a test. They give the same bits with and without the Vector API. So a
+ * test's processes need no optimising compiler, which costs a short process more time than it saves.
  */
 public final class WithReferenceKernels implements BeforeEachCallback, AfterEachCallback {
     public static final String PROPERTY = "hone.kernels";
@@ -16,6 +16,8 @@ public final class WithReferenceKernels implements BeforeEachCallback, AfterEach
         NativeKernels.choice(); // the library is chosen once, and later tests need it
         System.setProperty(PROPERTY, "reference");
     }
+
+    public static boolean isSelected() { return "reference".equals(System.getProperty(PROPERTY)); }
 
     public static void reset() { System.clearProperty(PROPERTY); }
 

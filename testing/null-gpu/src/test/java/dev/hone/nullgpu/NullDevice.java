@@ -89,7 +89,7 @@ final class NullDevice implements BeforeAllCallback {
 
     static Process start(Class<?> main, List<String> words, Map<String, String> environment, boolean compares, Path log)
             throws IOException {
-        // quantising and hashing gigabytes need the optimising compiler, and the Vector API is slow without it
+        // quantising and hashing gigabytes need the optimising compiler
         List<String> java = environment.containsKey("NULL_PEAKS")
                 ? ChildJvm.optimised(main, "--add-modules=jdk.incubator.vector")
                 : ChildJvm.command(main);

@@ -14,7 +14,7 @@ import dev.hone.tensor.Tensor;
  * copying memory.
  */
 class Lines {
-    /** Whether this JVM was started with {@code --add-modules jdk.incubator.vector}. */
+    /** Whether Hone {@linkplain Machine#vectors uses the Vector API}. */
     static final boolean VECTORS = Machine.vectors();
     /** Size of a buffer; several buffers fit into the processor's L1 cache. */
     private static final int CHUNK = 1024;

@@ -50,7 +50,7 @@ public final class NativeKernels {
     /** The products with packed matrices; empty without the library. */
     public static Optional<MatrixKernels> matrices() { return TRIED.orElse(MATRICES); }
 
-    /** The floats in a vector. They are those of the Vector API if the JVM has it, because both kinds of kernels share rows. */
+    /** The floats in a vector. They are those of the Vector API if Hone uses it, because both kinds of kernels share rows. */
     public static int lanes() {
         if (EMULATED.equals(WANTED)) { return WIDE_LANES; }
         if (Machine.vectors()) { return VectorApi.LANES; }

@@ -5,22 +5,34 @@ import java.lang.management.ManagementFactory;
 
 /** The options of this JVM: those that child processes inherit, and those that switch off the optimising compiler. */
 public final class JvmOptions {
+    /** The environment variables from which a JVM takes further options. */
+    private static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
     private static final String SWITCH = "hone.jvm.warning";
     private static final String OF_CHILDREN = "hone.child.options";
     private static final String STOP = "-XX:TieredStopAtLevel=";
 
     private JvmOptions() {}
 
-    /**
-     * The options for a rank or a job: this JVM's, and then those in the property {@code hone.child.options}. Only one
-     * process may write the class archive.
-     */
+    /** The options for a rank or a job: this JVM's, and then those in the property {@code hone.child.options}. */
     public static List<String> ofChildren() {
-        return Stream.concat(ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> !option.contains("AutoCreateSharedArchive")),
+        return Stream.concat(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments(), System.getenv()),
                 Stream.of(System.getProperty(OF_CHILDREN, "").strip().split("\\s+(?=-)"))
                         .filter(option -> !option.isEmpty()))
                 .toList();
+    }
+
+    /** Only one process may write the class archive. An agent from a variable would start twice, and many then fail. */
+    static Stream<String> inherited(List<String> options, Map<String, String> environment) {
+        String variables = VARIABLES.stream().map(name -> environment.getOrDefault(name, ""))
+                .collect(Collectors.joining(" ")).replaceAll("[\"']", "");
+        return options.stream().filter(option -> !option.contains("AutoCreateSharedArchive"))
+                .filter(option -> !(option.matches("-(javaagent|agentlib|agentpath):.*")
+                        && variables.contains(option)));
+    }
+
+    /** Whether this JVM has its optimising compiler. */
+    public static boolean optimises() {
+        return warning(ManagementFactory.getRuntimeMXBean().getInputArguments()).isEmpty();
     }
 
     /** Warns if the kernels in Java will be very slow. Of several ranks on a machine, only the first does. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Machine;
 import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,18 +27,28 @@ class JvmOptionsTest {
     }
 
     @Test
+    void childrenGetAnAgentOnce() {
+        assertThat(JvmOptions.inherited(List.of("-javaagent:my agent.jar", "-Xmx1g", "-agentlib:other"),
+                Map.of("JAVA_TOOL_OPTIONS", "'-javaagent:my agent.jar' -Xmx1g")))
+                .containsExactly("-Xmx1g", "-agentlib:other");
+    }
+
+    @Test
     @Tag("slow")
-    void aProgramGetsOneWarningWithTheRemedy() throws IOException {
+    void aProgramGetsOneWarningWithTheRemedyAndAvoidsTheVectorApi() throws IOException {
         Process program = new ProcessBuilder(
-                ChildJvm.command(Program.class, "-XX:TieredStopAtLevel=1", "-Dhone.jvm.warning=true"))
+                ChildJvm.command(Program.class, "-XX:TieredStopAtLevel=1", "-Dhone.jvm.warning=true",
+                        "--add-modules=jdk.incubator.vector"))
                 .redirectErrorStream(true).start();
-        assertThat(program.inputReader().readAllAsString()).containsOnlyOnce("spring-boot.run.optimizedLaunch=false");
+        assertThat(program.inputReader().readAllAsString()).containsOnlyOnce("spring-boot.run.optimizedLaunch=false")
+                .contains("vectors: false");
     }
 
     static final class Program {
         public static void main(String[] arguments) {
             Engine.start();
             Engine.threads(1);
+            System.out.println("vectors: " + Machine.vectors());
         }
     }
 }
