@@ -58,11 +58,13 @@ class ExamplesTest {
             Files.createSymbolicLink(folder.resolve(name), Clone.path(name).toAbsolutePath());
         }
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(
+        ProcessBuilder builder = new ProcessBuilder(
                 ClassArchive.addTo(ChildJvm.optimised(Reader.class, "--add-modules=jdk.incubator.vector",
                         "-Dhone.threads=1")))
                 .directory(folder.toFile()).redirectErrorStream(true)
-                .redirectOutput(log.toFile()).start();
+                .redirectOutput(log.toFile());
+        builder.environment().put("JDK_JAVA_OPTIONS", "-Xlog:gc"); // this log must not disturb the reward's compiler
+        Process process = builder.start();
         try {
             assertThat(process.waitFor()).as(Files.readString(log)).isZero();
         } finally {

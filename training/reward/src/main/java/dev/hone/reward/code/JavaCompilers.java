@@ -10,6 +10,9 @@ final class JavaCompilers implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int LONGEST_ERROR = 2000;
     private static final int KEPT = 500;
+    /** The compiler must not inherit these: an agent or a log would write between its answers. */
+    private static final Set<String> OPTION_VARIABLES = Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
+            "_JAVA_OPTIONS");
 
     private final Duration time;
     private final List<String> command;
@@ -114,9 +117,11 @@ final class JavaCompilers implements AutoCloseable {
         private final DataInputStream in;
 
         Compiler() {
+            ProcessBuilder builder = new ProcessBuilder(command).directory(folder.root().toFile())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD);
+            builder.environment().keySet().removeAll(OPTION_VARIABLES);
             try {
-                process = new ProcessBuilder(command).directory(folder.root().toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+                process = builder.start();
             } catch (IOException e) {
                 throw new UnavailableException("Java cannot be started: " + e.getMessage(), e);
             }
