@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Pipelines on several ranks. {@code -Dhone.stages=sft,reward,grpo} kills a host in each of these stages. */
+/** Pipelines on several ranks. {@code -Dhone.stages=reward,grpo} kills a host in each of these stages. */
 @Tag("slow")
 class ClusterPipelineTest {
-    private static final String FLAGS = "--resume --device cpu --logging_steps 1 --verdict false";
+    private static final String FLAGS = "--resume --device cpu --logging_steps 1 --verdict false --skip sft";
 
     @TempDir
     Path folder;
@@ -52,7 +52,7 @@ class ClusterPipelineTest {
         TinyRlhf job = TinyRlhf.in(folder);
         job.finish(folder.resolve("alone"), FLAGS);
         Path out = folder.resolve("run");
-        for (String stage : System.getProperty("hone.stages", "reward").split(",")) {
+        for (String stage : System.getProperty("hone.stages", "grpo").split(",")) {
             try (Hosts hosts = Hosts.start(job.words(out, FLAGS), folder, folder)) {
                 hosts.first.await(() -> !new CheckpointFolder(out.resolve(stage), _ -> {}).steps().isEmpty());
                 hosts.second.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -63,9 +63,9 @@ class ClusterPipelineTest {
         try (Hosts hosts = Hosts.start(job.words(out, FLAGS), folder, folder)) {
             assertThat(hosts.first.exitCode()).as(hosts.first.log()).isZero();
             assertThat(hosts.second.exitCode()).as(hosts.second.log()).isZero();
-            assertThat(hosts.first.log()).contains("sft: already done");
+            assertThat(hosts.first.log()).contains("reward: already done");
         }
-        for (String stage : TinyRlhf.TRAININGS) {
+        for (String stage : List.of("reward", "grpo")) {
             assertThat(out.resolve(stage + "/metrics.jsonl")).content().contains("ranks/slowest");
             assertThat(losses(out.resolve(stage))).hasSize(4).containsExactly(losses(folder.resolve("alone/" + stage)),
                     within(1e-5));

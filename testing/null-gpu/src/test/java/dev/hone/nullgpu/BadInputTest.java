@@ -39,11 +39,12 @@ class BadInputTest {
         assertThat(ran.text()).contains(words).containsOnlyOnce("hone: ").doesNotContain("internal error");
     }
 
-    /** The variables for a machine that has all libraries but one, or another file in its place. */
-    private Map<String, String> without(String library) throws IOException {
+    /** The variables for a machine that has all libraries but these, or other files in their place. */
+    private Map<String, String> without(String... libraries) throws IOException {
         try (Stream<Path> files = Stream.concat(Files.list(FOLDER.resolve("wheels/nvidia/cu13/lib")),
                 Files.list(FOLDER.resolve("wheels/nvidia/cudnn/lib")))) {
-            for (Path file : files.filter(each -> !each.endsWith(library) && !each.endsWith("libcudart.so.13"))
+            for (Path file : files.filter(each -> Stream.of(libraries).noneMatch(each::endsWith)
+                    && !each.endsWith("libcudart.so.13"))
                     .toList()) {
                 Files.createSymbolicLink(folder.resolve(file.getFileName()), file);
             }
@@ -97,12 +98,13 @@ class BadInputTest {
 
     /** The machine also lacks cuSOLVER, which only decompositions and NCCL need. */
     @Test
-    void graphsThatFailAreSwitchedOff() throws Exception {
-        Map<String, String> environment = new HashMap<>(without("libcusolver.so.12"));
+    void plainOpsRunWithoutNvrtcAndGraphs() throws Exception {
+        Map<String, String> environment = new HashMap<>(without("libnvrtc.so.13", "libcusolver.so.12"));
         environment.put("NULL_NO_GRAPHS", "1");
         Ran ran = generate("cuda", environment, false);
         assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).containsOnlyOnce("CUDA graph").contains("computing without CUDA graphs on cuda:0");
+        assertThat(ran.text()).containsOnlyOnce("CUDA graph").contains("computing without CUDA graphs on cuda:0")
+                .containsOnlyOnce("libnvrtc.so.13 is missing");
     }
 
     @Test
@@ -110,13 +112,6 @@ class BadInputTest {
         Ran ran = generate("cuda", Map.of("NULL_NO_MODULES", "1"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
         assertThat(ran.text()).containsOnlyOnce("computing without").contains("the driver refuses Hone");
-    }
-
-    @Test
-    void withoutNvrtcPlainOpsRun() throws Exception {
-        Ran ran = generate("cuda", without("libnvrtc.so.13"), false);
-        assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).containsOnlyOnce("libnvrtc.so.13 is missing");
     }
 
     @Test

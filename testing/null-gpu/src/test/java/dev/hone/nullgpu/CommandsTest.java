@@ -228,14 +228,19 @@ class CommandsTest {
                 address -> await().atMost(Duration.ofMinutes(1)).until(() -> Counter.LAUNCHES.value() > launches));
     }
 
-    /** {@link RecipesTest} has ranks that keep whole models. */
+    /** {@link ComputedRanksTest} also has ranks that keep whole models. */
     @Test
-    void twoRanksConnectByNcclAndEndWithoutAWarning() throws IOException, InterruptedException {
-        Ran ran = NullDevice.child(words("launch --devices 2 rloo --sharding zero3 --train_mode lora"
-                + " --max_completion_length 4 --reward numeric_match --model %s --data %s --out %s" + STEPS, MODEL,
-                rows(QUESTION), folder.resolve("run")), Map.of("NULL_DEVICES", "2"), false);
+    void aStageStartsRanksThatConnectByNcclAndEndWithoutAWarning() throws IOException, InterruptedException {
+        Path file = Files.writeString(folder.resolve("pipeline.yaml"), """
+                out: %s
+                model: %s
+                stages:
+                  - {command: rloo, data: %s, devices: 2, sharding: zero3, train_mode: lora, reward: numeric_match,
+                     max_completion_length: 4, max_steps: 2, per_device_train_batch_size: 8, samples: 0}
+                """.formatted(folder.resolve("run"), MODEL, rows(QUESTION)));
+        Ran ran = NullDevice.child(words("pipeline %s", file), Map.of("NULL_DEVICES", "2"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).doesNotContain(NullDevice.RANK_WARNINGS);
-        assertThat(folder.resolve("run/model")).isNotEmptyDirectory();
+        assertThat(ran.text()).contains("on 2 devices", "compute capability").doesNotContain(NullDevice.RANK_WARNINGS);
+        assertThat(folder.resolve("run/rloo/model")).isNotEmptyDirectory();
     }
 }

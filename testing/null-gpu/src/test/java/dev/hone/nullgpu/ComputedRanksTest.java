@@ -73,6 +73,11 @@ class ComputedRanksTest {
     }
 
     @Test
+    void ranksWithWholeModelsHaveTheLossesOfOne() throws IOException {
+        new Run(folder.resolve("none"), output).assertAgrees(alone, FP32);
+    }
+
+    @Test
     void aRankThatWaitsForASumStillServesItsWeights() { assertThat(output).contains("by socket: 4.0", "by NCCL: 4.0"); }
 
     @Test
@@ -84,7 +89,7 @@ class ComputedRanksTest {
         public static void main(String[] arguments) throws Exception {
             Path rows = Path.of(arguments[0]);
             int rank = Integer.parseInt(System.getenv("RANK"));
-            for (List<String> run : List.of(List.of("zero2", ""), List.of("zero3", ""),
+            for (List<String> run : List.of(List.of("none", ""), List.of("zero2", ""), List.of("zero3", ""),
                     List.of("zero2", "ncclRecv/floats 1.1"), List.of("zero3", "ncclRecv/bytes 1.1"))) {
                 String name = run.getFirst() + (run.getLast().isEmpty() ? "" : "-faulty");
                 ComputingDevice.withFault(run.getLast(),

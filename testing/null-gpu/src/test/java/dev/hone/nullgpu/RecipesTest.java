@@ -46,12 +46,4 @@ class RecipesTest {
         assertThat(NullDevice.Counter.LAUNCHES.during(() -> succeeds(words))).isPositive();
         assertThat(folder.resolve("pipeline.html")).exists();
     }
-
-    @Test
-    void aStageStartsItsRanks() throws IOException, InterruptedException {
-        NullDevice.Ran ran = NullDevice.child(command("preferences", "--only=sft"), Map.of("NULL_DEVICES", "2"), false);
-        assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).contains("on 2 devices", "compute capability").doesNotContain(NullDevice.RANK_WARNINGS);
-        assertThat(folder.resolve("sft/model/config.json")).exists();
-    }
 }

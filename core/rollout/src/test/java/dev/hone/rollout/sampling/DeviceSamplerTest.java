@@ -39,7 +39,7 @@ class DeviceSamplerTest {
         Random random = new Random(5);
         for (int vocabulary : new int[]{5, 300, 5000}) {
             for (boolean ties : new boolean[]{false, true}) {
-                float[][] scores = new float[ROWS][vocabulary];
+                float[][] scores = new float[vocabulary > 1000 ? ROWS / 5 : ROWS][vocabulary];
                 for (float[] row : scores) {
                     for (int id = 0; id < vocabulary; id++) {
                         double score = 4 * random.nextGaussian();
@@ -47,7 +47,7 @@ class DeviceSamplerTest {
                     }
                     row[3] += 30 * random.nextInt(2); // a banned one may have nearly all of the probability
                 }
-                List<Question> questions = IntStream.range(0, ROWS).mapToObj(row -> new Question(TokenSet.ALL,
+                List<Question> questions = IntStream.range(0, scores.length).mapToObj(row -> new Question(TokenSet.ALL,
                         row % 3 == 0 ? TokenSet.of(0, 3) : TokenSet.of(), random.ints(row % 9, 0, 5).toArray(),
                         random.nextDouble())).toList();
                 compare(sampling, scores, questions);

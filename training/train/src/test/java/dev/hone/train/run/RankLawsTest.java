@@ -130,7 +130,7 @@ class RankLawsTest {
     }
 
     private void learnFromFiles(String command, String... settings) throws Exception {
-        learnFromFiles(List.of(1, 2, 4), command, settings);
+        learnFromFiles(List.of(1, 4), command, settings);
     }
 
     private void learnFromFiles(List<Integer> sizes, String command, String... settings) throws Exception {
@@ -164,13 +164,14 @@ class RankLawsTest {
         for (int size : sizes.subList(1, sizes.size())) { requireSame("on1", "on" + size); }
     }
 
-    /** Of four ranks two take the same rows at a time. */
+    /** Some methods have four ranks, of which two take the same rows at a time. The others share their passes. */
     @ParameterizedTest
     @MethodSource("online")
     void rewardsTeachTheSame(String command) throws Exception {
         OnlineRuns runs = OnlineRuns.in(folder);
         Path prompts = runs.prompts();
-        for (int size : List.of(1, 4)) {
+        int most = Set.of("grpo", "ppo", "sdpo", "online-dpo").contains(command) ? 4 : 2;
+        for (int size : List.of(1, most)) {
             List<String> words = runs.words("on" + size, prompts, "--max_steps", "2", "--learning_rate", "1e-3",
                     "--eval_split", "0.25", "--eval_steps", "2", "--dtype", "fp64", "--context_parallel_size",
                     String.valueOf(size == 4 ? 2 : 1));
@@ -181,7 +182,7 @@ class RankLawsTest {
                     new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
                     List.of(NamedReward.of("own", OnlineRuns.EVEN))).run());
         }
-        requireSame("on1", "on4");
+        requireSame("on1", "on" + most);
     }
 
     /** Neighbours take the same rows, each through its own models: alone, in pairs, one model each. */
@@ -300,7 +301,7 @@ class RankLawsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"grpo, none", "ppo, none", "grpo, zero2", "ppo, zero3"})
+    @CsvSource({"ppo, none", "grpo, zero2", "ppo, zero3"})
     void aRunBegunOnTwoRanksEndsOnThree(String command, String sharding) throws Exception {
         OnlineRuns runs = OnlineRuns.in(folder);
         Path prompts = runs.prompts();

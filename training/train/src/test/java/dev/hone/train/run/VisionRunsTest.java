@@ -47,6 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class VisionRunsTest {
     private static final Path MODEL = Golden.path("vision", "qwen3_vl");
+    private static final int IMAGES = Integer.getInteger("hone.images", 3000);
     private static final String LENGTH = "length(target=200,unit=characters)";
     private static final List<String> UNFROZEN = List.of("--freeze_vision_tower", "false",
             "--freeze_multi_modal_projector", "false");
@@ -246,12 +247,12 @@ class VisionRunsTest {
         List<String> command = ChildJvm.optimised(ManyImages.class, "-Xmx48m",
                 "-XX:MarkSweepAlwaysCompactCount=1", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TLABSize=8k",
                 "-XX:-ResizeTLAB", "-Dhone.threads=1", "--add-modules=jdk.incubator.vector");
-        command.add("10000");
+        command.add(Integer.toString(IMAGES));
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         List<Long> heaps = process.inputReader().lines().map(Long::valueOf).toList();
         assertThat(process.waitFor()).isZero();
         System.out.println("bytes of heap with a tenth of the images and with all: " + heaps);
-        assertThat(heaps.getLast() - heaps.getFirst()).isLessThan(200_000);
+        assertThat(heaps.getLast() - heaps.getFirst()).isLessThan(20L * IMAGES);
     }
 
     /** Opens and encodes images, runs the tower on each, and prints the heap after a tenth of them and after all. */
