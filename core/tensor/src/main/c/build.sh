@@ -28,8 +28,9 @@ mkdir -p "$folder"
 compile() {
     library=$folder/libhone-$1.$suffix
     if [ -f "$library" ] && [ -z "$(find "$here" -type f -newer "$library")" ]; then return; fi
+    # Most of the build waits for javac, which runs at the same time.
     # shellcheck disable=SC2086
-    if $compiler -O2 -std=gnu11 -Wall -Wextra -fwrapv -ffp-contract=off -fno-stack-protector -fPIC -shared \
+    if nice $compiler -O2 -std=gnu11 -Wall -Wextra -fwrapv -ffp-contract=off -fno-stack-protector -fPIC -shared \
         $flags $2 -o "$library.part" "$here"/*.c; then
         mv "$library.part" "$library"
     else

@@ -11,7 +11,17 @@ import module java.base;
  * }</pre>
  */
 public final class Checks {
+    /** Reading annotations is slow, and a plan creates each record many times. */
+    private static final ClassValue<List<Component>> COMPONENTS = new ClassValue<>() {
+        @Override protected List<Component> computeValue(Class<?> type) {
+            return Stream.of(type.getRecordComponents()).map(each -> new Component(Show.snake(each.getName()),
+                    Range.of(Objects.requireNonNull(each.getAnnotation(Setting.class))))).toList();
+        }
+    };
+
     private final List<Problem> problems = new ArrayList<>();
+
+    private record Component(String key, Range range) {}
 
     /**
      * Checks the ranges in the {@link Setting}s of a record that was created in code. A {@link ConfigReader} has
@@ -21,15 +31,16 @@ public final class Checks {
      */
     public static Checks ranges(Class<? extends Record> type, Object... values) {
         Checks checks = new Checks();
-        RecordComponent[] components = type.getRecordComponents();
-        if (values.length != components.length) {
+        List<Component> components = COMPONENTS.get(type);
+        if (values.length != components.size()) {
             throw new IllegalArgumentException("found " + values.length + " values, expected one for each of the "
-                    + components.length + " components of " + type.getSimpleName());
+                    + components.size() + " components of " + type.getSimpleName());
         }
         for (int i = 0; i < values.length; i++) {
-            Range range = Range.of(Objects.requireNonNull(components[i].getAnnotation(Setting.class)));
-            checks.require(numbers(values[i]).allMatch(range::contains), Show.snake(components[i].getName()),
-                    values[i], ("a number " + range.words()).strip());
+            Range range = components.get(i).range();
+            if (!numbers(values[i]).allMatch(range::contains)) {
+                checks.require(false, components.get(i).key(), values[i], ("a number " + range.words()).strip());
+            }
         }
         return checks;
     }

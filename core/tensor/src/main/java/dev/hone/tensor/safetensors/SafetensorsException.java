@@ -27,15 +27,17 @@ public final class SafetensorsException extends HoneException {
      */
     static String quoted(String name) {
         StringBuilder text = new StringBuilder("'");
-        name.codePoints().limit(LONGEST_QUOTE).forEach(point -> {
-            if (Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE
-                    || Character.getType(point) == Character.FORMAT) {
+        int at = 0;
+        for (int count = 0; at < name.length() && count < LONGEST_QUOTE; count++) {
+            int point = name.codePointAt(at);
+            at += Character.charCount(point);
+            int type = Character.getType(point);
+            if (type == Character.CONTROL || type == Character.SURROGATE || type == Character.FORMAT) {
                 text.append("\\u").append(String.format("%04x", point));
             } else {
                 text.appendCodePoint(point);
             }
-        });
-        boolean cut = name.codePointCount(0, name.length()) > LONGEST_QUOTE;
-        return text.append(cut ? "…'" : "'").toString();
+        }
+        return text.append(at < name.length() ? "…'" : "'").toString();
     }
 }

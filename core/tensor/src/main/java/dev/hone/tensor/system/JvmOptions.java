@@ -35,7 +35,7 @@ public final class JvmOptions {
         return warning(ManagementFactory.getRuntimeMXBean().getInputArguments()).isEmpty();
     }
 
-    /** Warns if the kernels in Java will be very slow. Of several ranks on a machine, only the first does. */
+    /** Warns if the kernels in Java will be slow. Of several ranks on a machine, only the first does. */
     public static void warn() {
         if ("false".equals(System.getProperty(SWITCH))
                 || !System.getenv().getOrDefault("LOCAL_RANK", "0").equals("0")) {
@@ -52,7 +52,7 @@ public final class JvmOptions {
                 last(options, "-XX:[+-]UseCompiler", "-XX:-.*"),
                 last(options, "-XX:CompilationMode=.*", ".*=quick-only")).flatMap(Optional::stream).toList();
         if (slow.isEmpty()) { return Optional.empty(); }
-        return Optional.of("the JVM's optimising compiler is off, which can make Hone ten times slower. Start the JVM"
+        return Optional.of("the JVM's optimising compiler is off, which makes Hone slower. Start the JVM"
                 + " without " + String.join(" and ", slow) + "."
                 + (stop.isPresent()
                         ? " For spring-boot:run, add -Dspring-boot.run.optimizedLaunch=false. For Gradle's bootRun, set"

@@ -63,8 +63,11 @@ final class JavaCompilers implements AutoCloseable {
         this.folder = WorkFolder.create();
         copyMainClass();
         this.command = List.of(JAVA.toString(), "-Xmx" + memoryMb + "m", "-XX:+UseSerialGC",
-                "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError", "-cp",
-                folder.program().toString(), CompilerMain.class.getName(), "--class-path",
+                "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError",
+                // the optimising compiler begins ten times later, so that it does not slow down a short run
+                "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
+                "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",
+                "-cp", folder.program().toString(), CompilerMain.class.getName(), "--class-path",
                 classPath.isEmpty() ? folder.root().resolve("none").toString() : classPath);
     }
 
