@@ -15,6 +15,7 @@
 
   <properties>
     <hone.forks>1</hone.forks>
+    <hone.tier>1</hone.tier>
     <langchain4j.version>1.24.0</langchain4j.version>
   </properties>
 

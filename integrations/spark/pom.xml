@@ -48,6 +48,8 @@
             <SPARK_HOME>${project.build.directory}</SPARK_HOME>
             <SPARK_SCALA_VERSION>2.13</SPARK_SCALA_VERSION>
             <SPARK_LOCAL_IP>127.0.0.1</SPARK_LOCAL_IP>
+            <!-- The tests compare losses, so no processor may choose bf16. -->
+            <ONEDNN_MAX_CPU_ISA>AVX2</ONEDNN_MAX_CPU_ISA>
           </environmentVariables>
         </configuration>
       </plugin>

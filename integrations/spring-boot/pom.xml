@@ -16,6 +16,7 @@
   <properties>
     <hone.module>dev.hone.spring</hone.module>
     <hone.forks>1</hone.forks>
+    <hone.tier>1</hone.tier>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
   </properties>

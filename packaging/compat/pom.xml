@@ -13,6 +13,11 @@
   <name>hone-compat</name>
   <description>Old names of the API, and the check that no public API is removed.</description>
 
+  <properties>
+    <hone.forks>1</hone.forks>
+    <hone.tier>1</hone.tier>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

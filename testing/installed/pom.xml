@@ -14,6 +14,7 @@
   <description>Installs Hone as users do and trains with it: ./mvnw -Pinstalled -pl :hone-installed -am test</description>
 
   <properties>
+    <hone.tier>1</hone.tier>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

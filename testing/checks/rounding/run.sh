@@ -17,7 +17,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 classes=$work:$PWD/target/test-classes:$(cat target/test-classpath)
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$work" -cp "$classes" ../checks/rounding/RoundingTests.java
-mapfile -t tests < <(git grep -lF '@Tag("rounding")' -- '../../*Test.java' | sed 's:.*/src/test/java/::; s:\.java$::; s:/:.:g')
+mapfile -t tests < <(grep -rlF '@Tag("rounding")' --include='*Test.java' --exclude-dir={target,.git} ../.. |
+    sort | sed 's:.*/src/test/java/::; s:\.java$::; s:/:.:g')
 
 widths=(2) # the values of UseAVX: 2 for 256 bits, and 3 for 512
 if grep -qw avx512bw /proc/cpuinfo; then widths+=(3); fi

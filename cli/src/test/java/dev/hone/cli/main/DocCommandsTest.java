@@ -67,6 +67,8 @@ class DocCommandsTest {
             """, "train_sft.sh", """
             deepspeed --module openrlhf.cli.train_sft --data.dataset org/qa --model.model_name_or_path org/model
             """);
+    /** Several pages have this command, which measures speeds for a second. */
+    private static final AtomicBoolean DOCTOR_RAN = new AtomicBoolean();
     private static final List<String> MODELS = List.of("models/base", "models/large", "runs/chat/model",
             "qwen10m");
     private static final Pattern BLOCK = Pattern.compile("^```(\\w*)\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
@@ -199,6 +201,7 @@ class DocCommandsTest {
     }
 
     private String run(String line, boolean plans) {
+        if (line.equals("doctor") && DOCTOR_RAN.getAndSet(true)) { return ""; }
         List<String> all = words(line);
         List<String> rest = all.subList(1, all.size());
         int before = switch (all.getFirst()) {

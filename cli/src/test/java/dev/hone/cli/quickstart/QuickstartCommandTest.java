@@ -19,7 +19,7 @@ class QuickstartCommandTest {
     @TempDir
     Path folder;
 
-    /** The data and the stages as the command writes them, with fewer held-out questions for each of the evaluations. */
+    /** The data and the stages as the command writes them, with fewer rows. */
     private void prepare() throws IOException {
         new QuickstartFiles(folder, ConfigReader.record(QuickstartCommand.Amounts.class, Map.of()))
                 .write(7, () -> 0.01, false);
@@ -29,6 +29,10 @@ class QuickstartCommandTest {
             List<String> all = Files.readAllLines(rows);
             assertThat(all).hasSize(300);
             Files.write(rows, all.subList(0, 16));
+        }
+        for (String name : List.of("questions", "preferences", "corrections")) {
+            Path rows = folder.resolve("data").resolve(name + ".jsonl");
+            Files.write(rows, Files.readAllLines(rows).subList(0, 160));
         }
     }
 

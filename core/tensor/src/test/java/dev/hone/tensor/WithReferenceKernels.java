@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Selects the reference kernels for a test. They give the same bits with and without the Vector API. So a
- * test's processes need no optimising compiler, which costs a short process more time than it saves.
+ * Selects the reference kernels for a test. They give the same bits with and without the Vector API. So a test's
+ * processes need no optimising compiler, which costs a short process more time than it saves.
  */
 public final class WithReferenceKernels implements BeforeEachCallback, AfterEachCallback {
     public static final String PROPERTY = "hone.kernels";

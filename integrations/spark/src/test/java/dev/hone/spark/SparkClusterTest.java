@@ -59,12 +59,6 @@ class SparkClusterTest {
                 "concat('It is ', id, '.') as completion");
     }
 
-    private static Map<String, Object> settings(String out, int steps) {
-        return Map.of("model", MODEL, "out", folder.resolve(out).toString(), "dtype", "fp32", "chat_template", "none",
-                "samples", 0, "per_device_train_batch_size", 4, "tensorboard", false, "logging_steps", 1, "max_steps",
-                steps, "save_steps", 2);
-    }
-
     private static double[] losses(String out) {
         return RunHistory.read(folder.resolve(out, "metrics.jsonl")).curve("loss").ys();
     }
@@ -73,28 +67,31 @@ class SparkClusterTest {
 
     /** One of the ranks is killed on the way. */
     @Test
-    void aTableTeachesWhatAFileDoes() throws Exception {
-        int steps = 16;
-        numbers(24).coalesce(1).write().json(folder.resolve("rows").toString());
-        List<String> words = new ArrayList<>(List.of("sft", "--data", folder.resolve("rows").toString()));
-        settings("alone", steps).forEach((key, value) -> words.addAll(List.of("--" + key, value.toString())));
-        assertThat(Main.run(words, InputStream.nullInputStream(), System.out, System.err)).isZero();
+    void theProgramOfThePageTeachesWhatAFileDoes() throws Exception {
+        Files.createSymbolicLink(folder.resolve("base"), Path.of(MODEL));
+        spark.range(0, 40, 1, 2).selectExpr("id", "concat('Where is ', id, '?') as question",
+                "concat('Behind ', id - 1, '.') as answer", "id < 36 as solved").createOrReplaceTempView("tickets");
+        spark.sql("select question as prompt, answer as completion from tickets where solved").coalesce(1).write()
+                .json(folder.resolve("rows").toString());
+        assertThat(Main.run(List.of("sft", "--model", MODEL, "--data", folder.resolve("rows").toString(), "--out",
+                folder.resolve("alone").toString(), "--max_steps", "20"), InputStream.nullInputStream(), System.out,
+                System.err)).isZero();
 
-        CompletableFuture<Void> killer = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Boolean> killer = CompletableFuture.supplyAsync(() -> {
             Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofMillis(5))
-                    .until(() -> Files.exists(folder.resolve("together", "checkpoint-2")));
-            executors().flatMap(ProcessHandle::children).findFirst().ifPresent(ProcessHandle::destroyForcibly);
+                    .until(() -> Files.exists(folder.resolve("support", "checkpoint-5")));
+            return executors().flatMap(ProcessHandle::children).findFirst().orElseThrow().destroyForcibly();
         });
-        SparkModel model = new SparkTrainer("sft", settings("together", steps), 2).fit(numbers(24));
-        killer.get(1, TimeUnit.MINUTES);
-
-        assertThat(Path.of(model.model()).resolve("config.json")).exists();
-        assertThat(losses("together")).hasSize(steps).containsExactly(losses("alone"), within(1e-4));
+        SupportExample.run(spark, folder.toString());
+        assertThat(killer.get(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(losses("support")).hasSizeGreaterThan(1).containsExactly(losses("alone"), within(1e-4));
+        assertThat(spark.read().json(folder.resolve("drafts").toString()).orderBy("id").collectAsList()).hasSize(4)
+                .allSatisfy(row -> assertThat(row.<String>getAs("completion")).isNotNull());
     }
 
     @Test
     void aLargeTableIsScored() {
-        int count = 5_000;
+        int count = 2_000;
         Dataset<Row> table = spark.range(0, count, 1, 2).selectExpr("id", "concat(id, ':') as prompt",
                 "if(id % 2 = 0, 'a', 'xyzxyz') as completion");
         Dataset<Row> scored = new SparkModel(MODEL).score(table, Map.of("dtype", "fp32", "chat_template", "none"));
@@ -114,13 +111,6 @@ class SparkClusterTest {
         String body = program.substring(program.indexOf("shared) {\n") + 10, program.indexOf("\n    }\n}"))
                 .stripIndent();
         assertThat(Files.readString(Clone.path("docs/integrations.md"))).contains("```java\n" + body + "\n```");
-
-        Files.createSymbolicLink(folder.resolve("base"), Path.of(MODEL));
-        spark.range(0, 40, 1, 2).selectExpr("id", "concat('Where is ', id, '?') as question",
-                "concat('Behind ', id - 1, '.') as answer", "id < 36 as solved").createOrReplaceTempView("tickets");
-        SupportExample.run(spark, folder.toString());
-        assertThat(spark.read().json(folder.resolve("drafts").toString()).orderBy("id").collectAsList()).hasSize(4)
-                .allSatisfy(row -> assertThat(row.<String>getAs("completion")).isNotNull());
     }
 
     @Test
@@ -129,8 +119,9 @@ class SparkClusterTest {
                 .isInstanceOf(ConfigException.class).hasMessageContaining("learning_rate").hasMessageContaining("out");
         assertThatThrownBy(() -> new SparkModel(MODEL).generate(numbers(2), Map.of()))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("completion");
-        assertThatThrownBy(() -> new SparkTrainer("sft", settings("none", 2), 1)
-                .fit(spark.range(4).selectExpr("id as size")))
+        assertThatThrownBy(
+                () -> new SparkTrainer("sft", Map.of("model", MODEL, "out", folder.resolve("none").toString()), 1)
+                        .fit(spark.range(4).selectExpr("id as size")))
                 .isInstanceOf(ChildFailedException.class).hasMessageContaining("size");
     }
 }

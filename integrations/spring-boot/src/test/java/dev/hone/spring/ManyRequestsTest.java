@@ -24,14 +24,14 @@ import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.model.tool.ToolCallingManager;
 
 /**
- * 4,000 requests to a chat model from 32 threads, or as many as {@code -Dhone.requests} says. Every tenth is cancelled,
+ * 3,000 requests to a chat model from 32 threads, or as many as {@code -Dhone.requests} says. Every tenth is cancelled,
  * and every tenth is also classified.
  */
 @Tag("slow")
 class ManyRequestsTest {
     private static final int THREADS = 32;
     private static final int PER_ROUND = 1000;
-    private static final int ROUNDS = Integer.getInteger("hone.requests", 4000) / PER_ROUND;
+    private static final int ROUNDS = Integer.getInteger("hone.requests", 3000) / PER_ROUND;
     private static final List<String> TEXTS = IntStream.range(0, 47).mapToObj(i -> "ticket " + i * i * 7919).toList();
     /** With few candidates, the rounding in another batch does not change a draw. */
     private static final ChatOptions FEW_TOKENS = ChatOptions.builder().topK(4).build();

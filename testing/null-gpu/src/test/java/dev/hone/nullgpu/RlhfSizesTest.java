@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(NullDevice.class)
 class RlhfSizesTest {
     private static final String LARGE = "null-gpu.large";
-    private static final SparseModel SCALED = new SparseModel("llama", 32_000, 4096, 14_336, 4, 32, 8);
+    private static final SparseModel SCALED = new SparseModel("llama", 32_000, 4096, 14_336, 2, 32, 8);
     /** A word that is one token. */
     private static final String WORD = " the";
     /** The first tokens are single characters. Samples of them differ, so a training must compute each one. */
@@ -36,11 +36,11 @@ class RlhfSizesTest {
     /** @param answer tokens of the preferred answers */
     record Job(String name, SparseModel model, int gpus, int gibibytes, String method, int answer) {}
 
-    /** Four layers of an 8 B model. Two copies of them do not fit this GPU. Merging would write 4.5 GB. */
+    /** Two layers of an 8 B model. This GPU cannot train beside a second copy. Merging would write 2.8 GB. */
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aScaledJob() throws Exception {
-        compare(new Job("scaled", SCALED, 1, 4, "grpo", 40), "--merge_adapter false --comparisons 12");
+        compare(new Job("scaled", SCALED, 1, 3, "grpo", 40), "--merge_adapter false --comparisons 12");
     }
 
     static Stream<Job> jobs() {

@@ -45,8 +45,9 @@ class VectorWidthsTest {
     @ParameterizedTest
     @MethodSource("options")
     void theKernelsPassTheirTests(String options) throws Exception {
-        List<String> command = ChildJvm.optimised(Child.class,
-                (options + " -Dhone.threads=1 -Dhone.shapes=6").split(" "));
+        String[] all = (options + " -Dhone.threads=1 -Dhone.shapes=6").split(" ");
+        boolean vectors = options.startsWith(VECTORS);
+        List<String> command = vectors ? ChildJvm.optimised(Child.class, all) : ChildJvm.command(Child.class, all);
         StringJoiner path = new StringJoiner(File.pathSeparator).add(System.getProperty("java.class.path"));
         path.add(Path.of(LauncherFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
         if (KernelSets.emulates()) { path.add(KernelSets.emulatedFolder().toString()); }
@@ -60,7 +61,8 @@ class VectorWidthsTest {
             child.destroyForcibly();
         }
         boolean built = options.endsWith(KernelSets.EMULATED) ? KernelSets.emulates() : NativeKernels.isLoaded();
-        assertThat(Files.readString(log)).contains("C kernels: " + (built && !options.endsWith("java")));
+        assertThat(Files.readString(log)).contains("C kernels: " + (built && !options.endsWith("java")),
+                "vectors: " + vectors);
     }
 
     /** Runs the tests and prints their failures. */
@@ -72,7 +74,7 @@ class VectorWidthsTest {
             if (Machine.vectors()) { request.selectors(DiscoverySelectors.selectClass(VectorLinesTest.class)); }
             LauncherFactory.create().execute(request.build(), listener);
             listener.getSummary().printFailuresTo(new PrintWriter(System.out, true, StandardCharsets.UTF_8), 4);
-            System.out.println("C kernels: " + NativeKernels.isLoaded());
+            System.out.println("C kernels: " + NativeKernels.isLoaded() + ", vectors: " + Machine.vectors());
             System.exit(listener.getSummary().getTotalFailureCount() == 0
                     && listener.getSummary().getTestsSucceededCount() > 0 ? 0 : 1);
         }

@@ -47,12 +47,16 @@ class MixedRunsTest {
         // the balance of experts is computed for each micro-batch, so it depends on the number of ranks
         String[] settings = {"--max_steps", "2", "--learning_rate", "1e-3", "--router_aux_loss_coef", "0", "--dtype",
                 "fp64"};
-        runs.run("dpo", "whole", model, data, settings);
-
-        AtomicInteger steps = new AtomicInteger();
-        List<String> broken = runs.words("broken", model, data, settings);
-        assertThat(runs.run("dpo", () -> steps.incrementAndGet() == 1, broken).steps()).isEqualTo(1);
-        runs.run("dpo", () -> false, with(broken, "--resume", "true"));
+        runs.run("dpo", () -> false, with(runs.words("whole", model, data, settings), "--save_steps", "1"));
+        try (Stream<Path> files = Files.walk(folder.resolve("whole"))) { // as a kill before the last checkpoint leaves it
+            for (Path file : files.map(folder.resolve("whole")::relativize).toList()) {
+                if (!file.startsWith("checkpoint-2") && !file.startsWith("model")) {
+                    Files.copy(folder.resolve("whole").resolve(file), folder.resolve("broken").resolve(file));
+                }
+            }
+        }
+        runs.run("dpo", () -> false, with(runs.words("broken", model, data, settings), "--resume", "true"));
+        assertThat(runs.told().toString(StandardCharsets.UTF_8)).contains("resuming after step 1");
         assertThat(folder.resolve("broken/model/model.safetensors"))
                 .hasSameBinaryContentAs(folder.resolve("whole/model/model.safetensors"));
         assertThat(names(folder.resolve("whole/model"))).isEqualTo(names(weights));

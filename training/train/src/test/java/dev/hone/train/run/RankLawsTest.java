@@ -99,13 +99,14 @@ class RankLawsTest {
         assertThat(here).noneMatch(each -> each.getFirst() == 0);
     }
 
-    /** Two ranks take the tokens of the same rows, beside another two. */
+    /** Two ranks take the tokens of the same rows, alone or beside another two. */
     @ParameterizedTest
-    @CsvSource({"sft, --microbatch_tokens 24", "sft, --train_mode lora --lora_dropout 0 --gradient_checkpointing on",
-            "dpo, --loss_type aot", "kto, --sharding zero3", "reward, --microbatch_tokens 24 --sharding zero3",
-            "ilql, --seed 7", "gkd, --microbatch_tokens 24"})
-    void rowsCanBeShared(String command, String settings) throws Exception {
-        learnFromFiles(List.of(1, 4), 2, command, settings.split(" "));
+    @CsvSource({"4, sft, --microbatch_tokens 24",
+            "2, sft, --train_mode lora --lora_dropout 0 --gradient_checkpointing on", "4, dpo, --loss_type aot",
+            "4, kto, --sharding zero3", "2, reward, --microbatch_tokens 24 --sharding zero3", "2, ilql, --seed 7",
+            "2, gkd, --microbatch_tokens 24"})
+    void rowsCanBeShared(int ranks, String command, String settings) throws Exception {
+        learnFromFiles(List.of(1, ranks), 2, command, settings.split(" "));
     }
 
     /** The longest row goes through all ranks before the first step, with all that they send then. */

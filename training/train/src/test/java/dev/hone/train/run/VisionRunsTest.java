@@ -47,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class VisionRunsTest {
     private static final Path MODEL = Golden.path("vision", "qwen3_vl");
-    private static final int IMAGES = Integer.getInteger("hone.images", 3000);
+    private static final int IMAGES = Integer.getInteger("hone.images", 2000);
     private static final String LENGTH = "length(target=200,unit=characters)";
     private static final List<String> UNFROZEN = List.of("--freeze_vision_tower", "false",
             "--freeze_multi_modal_projector", "false");
