@@ -10,6 +10,17 @@ import module java.base;
 record LinuxFacts(Path root, LongSupplier total) implements SystemFacts {
     private static final String STATUS = "proc/self/status";
 
+    /** The JVM reads several files for the limit of a container, which seldom changes. */
+    static LongSupplier oncePerSecond(LongSupplier figure) {
+        record Reading(long second, long value) {}
+        AtomicReference<Reading> last = new AtomicReference<>(new Reading(Long.MIN_VALUE, 0));
+        return () -> {
+            long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+            return last.updateAndGet(
+                    known -> known.second == second ? known : new Reading(second, figure.getAsLong())).value;
+        };
+    }
+
     @Override public Memory memory() {
         long all = total.getAsLong();
         String info = read("proc/meminfo");

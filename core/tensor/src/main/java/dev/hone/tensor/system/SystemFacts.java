@@ -11,7 +11,7 @@ public interface SystemFacts {
         case Platform.MACOS -> new MacFacts(NativeFunctions.of(Linker.nativeLinker().defaultLookup()));
         case Platform.WINDOWS ->
             new WindowsFacts(NativeFunctions.of(SymbolLookup.libraryLookup("kernel32.dll", Arena.global())));
-        default -> new LinuxFacts(Path.of("/"), Memory::totalOfJvm);
+        default -> new LinuxFacts(Path.of("/"), LinuxFacts.oncePerSecond(Memory::totalOfJvm));
     };
     /** Replaces the facts within a call, so that tests can plan for other systems. */
     ScopedValue<SystemFacts> TRIED = ScopedValue.newInstance();
