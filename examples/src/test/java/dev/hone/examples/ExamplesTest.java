@@ -60,7 +60,7 @@ class ExamplesTest {
         Path log = folder.resolve("log");
         ProcessBuilder builder = new ProcessBuilder(
                 ClassArchive.addTo(ChildJvm.optimised(Reader.class, "--add-modules=jdk.incubator.vector",
-                        "-Dhone.threads=1")))
+                        "-Dhone.threads=1", "-XX:ActiveProcessorCount=1")))
                 .directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("JDK_JAVA_OPTIONS", "-Xlog:gc"); // this log must not disturb the reward's compiler

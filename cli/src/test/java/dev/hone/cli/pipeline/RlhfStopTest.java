@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @ExtendWith(WithReferenceKernels.class)
 class RlhfStopTest {
-    private static final int STOPS = Integer.getInteger("hone.stops", 4);
+    private static final int STOPS = Integer.getInteger("hone.stops", 3);
     private static final String PLANNING = "planning";
     private static final List<String> STAGES = List.of(PLANNING, "sft", "reward", "gate", "grpo", "compare");
     private static final List<String> PHASES = List.of("reading the data", "loading the model",

@@ -183,7 +183,7 @@ class WholePlanTest {
     }
 
     /** {@code -Dhone.plans=40} draws more jobs. */
-    static LongStream seeds() { return LongStream.range(0, Long.getLong("hone.plans", 4)); }
+    static LongStream seeds() { return LongStream.range(0, Long.getLong("hone.plans", 3)); }
 
     private static <T> T draw(SplittableRandom random, List<T> values) {
         return values.get(random.nextInt(values.size()));

@@ -126,7 +126,8 @@ class RewardsTest {
     void aRegularExpressionWithoutEndIsEnded() throws InterruptedException {
         AtomicReference<Thread> worker = new AtomicReference<>();
         RegexMatch regex = new RegexMatch("(a+)+(b+)+\\1c", true, false);
-        RewardScores scores = score(MIXED, texts("a".repeat(60) + "b".repeat(60), "abac"),
+        RewardScores scores = score(new RewardLimits(Duration.ofSeconds(2), 2),
+                texts("a".repeat(60) + "b".repeat(60), "abac"),
                 NamedReward.of("regex", input -> {
                     worker.compareAndSet(null, Thread.currentThread());
                     return regex.score(input);

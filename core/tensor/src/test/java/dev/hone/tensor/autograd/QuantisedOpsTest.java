@@ -40,7 +40,7 @@ class QuantisedOpsTest {
                     Int8Matrix int8Lower = Int8Matrix.quantise(lower, Device.CPU)) {
                 compare(dtype, tokens, List.of(nf4, nf4Lower));
                 compare(dtype, tokens, List.of(int8, int8Lower));
-                compare(dtype, tokens, List.of(nf4));
+                compare(dtype, tokens, List.of(nf4Lower));
             }
         }
     }

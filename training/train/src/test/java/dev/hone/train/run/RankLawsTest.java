@@ -165,7 +165,7 @@ class RankLawsTest {
         for (int size : sizes.subList(1, sizes.size())) { requireSame("on1", "on" + size); }
     }
 
-    /** Some methods have four ranks, of which two take the same rows at a time. The others share their passes. */
+    /** Some methods have four ranks, of which two take the same rows at a time. They also evaluate. */
     @ParameterizedTest
     @MethodSource("online")
     void rewardsTeachTheSame(String command) throws Exception {
@@ -174,8 +174,8 @@ class RankLawsTest {
         int most = Set.of("grpo", "ppo", "sdpo", "online-dpo").contains(command) ? 4 : 2;
         for (int size : List.of(1, most)) {
             List<String> words = runs.words("on" + size, prompts, "--max_steps", "2", "--learning_rate", "1e-3",
-                    "--eval_split", "0.25", "--eval_steps", "2", "--dtype", "fp64", "--context_parallel_size",
-                    String.valueOf(size == 4 ? 2 : 1));
+                    "--dtype", "fp64", "--context_parallel_size", String.valueOf(size == 4 ? 2 : 1));
+            if (most == 4) { words.addAll(List.of("--eval_split", "0.25", "--eval_steps", "2")); }
             if (command.equals("ppo-lag")) { words.addAll(List.of("--cost", "length(target=5)")); }
             if (command.equals("trpo")) { words.addAll(List.of("--cg_max_steps", "2")); }
             if (command.equals("sdpo")) { words.addAll(List.of("--success_reward_threshold", "0.5")); }

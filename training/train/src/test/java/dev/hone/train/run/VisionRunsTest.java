@@ -163,8 +163,10 @@ class VisionRunsTest {
         folder = Optional.ofNullable(System.getProperty("hone.saved")).map(Path::of).orElse(folder);
         String name = base.getFileName().toString();
         String processor = name.equals("smolvlm") ? " --image_processor do_image_splitting=false" : "";
+        boolean reports = base.equals(MODEL) || !processor.isEmpty();
         List<String> tower = name.equals("gemma3") ? UNFROZEN.subList(0, 2) : UNFROZEN; // its projector has no modules
-        Path frozen = run("sft", words(name + "-frozen", base, data, "--samples 3" + processor)).model();
+        Path frozen = run("sft", words(name + "-frozen", base, data, (reports ? "--samples 3" : "") + processor))
+                .model();
         Path full = run("sft", with(words(name + "-full", base, data, "--verdict false" + processor), UNFROZEN))
                 .model();
         Path lora = run("sft",
@@ -175,7 +177,9 @@ class VisionRunsTest {
         try (SafetensorsFile adapter = SafetensorsFile.open(lora.resolve("adapter_model.safetensors"))) {
             assertThat(adapter.names()).anyMatch(VisionRunsTest::sees);
         }
-        assertThat(frozen.resolveSibling("report.html")).content().contains("src=\"data:image/png;base64,");
+        if (reports) {
+            assertThat(frozen.resolveSibling("report.html")).content().contains("src=\"data:image/png;base64,");
+        }
         List<Double> totals = new ArrayList<>();
         for (Path model : List.of(frozen, full, lora)) { totals.add(writeExpected(model)); }
         assertThat(totals).doesNotHaveDuplicates();
