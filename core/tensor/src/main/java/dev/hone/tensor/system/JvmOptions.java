@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 /** The options of this JVM: those that child processes inherit, and those that switch off the optimising compiler. */
 public final class JvmOptions {
     /** The environment variables from which a JVM takes further options. */
-    private static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+    public static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
     private static final String SWITCH = "hone.jvm.warning";
     private static final String OF_CHILDREN = "hone.child.options";
     private static final String STOP = "-XX:TieredStopAtLevel=";

@@ -1,6 +1,7 @@
 package dev.hone.reward.code;
 
 import module java.base;
+import dev.hone.tensor.system.JvmOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles Java sources in separate processes, which are kept for the next sources. */
@@ -10,9 +11,6 @@ final class JavaCompilers implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int LONGEST_ERROR = 2000;
     private static final int KEPT = 500;
-    /** The compiler must not inherit these: an agent or a log would write between its answers. */
-    private static final Set<String> OPTION_VARIABLES = Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
-            "_JAVA_OPTIONS");
 
     private final Duration time;
     private final List<String> command;
@@ -122,7 +120,8 @@ final class JavaCompilers implements AutoCloseable {
         Compiler() {
             ProcessBuilder builder = new ProcessBuilder(command).directory(folder.root().toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD);
-            builder.environment().keySet().removeAll(OPTION_VARIABLES);
+            // an agent or a log would write between the answers
+            builder.environment().keySet().removeAll(JvmOptions.VARIABLES);
             try {
                 process = builder.start();
             } catch (IOException e) {
