@@ -7,7 +7,6 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
-import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,16 +112,11 @@ class RlhfFileTest {
     }
 
     @Test
-    void ratingsAreCombinedUnlessThePipelineBeganWithout() throws IOException {
+    void ratingsAreCombined() throws IOException {
         Path table = write("stars.csv", 4, i -> i == 0
                 ? "prompt,response,rating"
                 : "#,good,4\n#,good,4\n#,good,1\n#,bad,5\n#,bad,1.5\n#,bad,1.5".replace("#", "Say " + i));
-        TokenRules.SECOND.during(() -> plan(table));
-        Files.delete(folder.resolve("out/inputs.json")); // that version did not write it
-        plan(table, "--resume");
-        assertThat(rows("preferred")).asString().contains("bad");
-
-        plan(table, "--overwrite", "true");
+        plan(table);
         assertThat(rows("preferred")).hasSize(3).asString().contains("good").doesNotContain("bad");
     }
 
@@ -138,9 +132,7 @@ class RlhfFileTest {
     @Test
     void singleAnswersArePairedOnEachSideOfTheSplit() throws IOException {
         Path thumbs = thumbs(300, i -> i % 3 == 0);
-        TokenRules.THIRD.during(() -> plan(thumbs));
-        assertThat(plan(thumbs, "--resume").names()).containsExactly("sft");
-        assertThat(plan(thumbs, "--overwrite").names()).containsExactly("sft", "reward", "gate", "grpo", "compare");
+        assertThat(plan(thumbs).names()).containsExactly("sft", "reward", "gate", "grpo", "compare");
 
         assertThat(all("pairs", "chosen")).allMatch(text -> text.startsWith("good"));
         assertThat(all("pairs", "rejected")).allMatch(text -> text.startsWith("bad")).doesNotHaveDuplicates();

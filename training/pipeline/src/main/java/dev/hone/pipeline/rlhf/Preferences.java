@@ -5,7 +5,6 @@ import dev.hone.config.io.RowList;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -20,7 +19,6 @@ import dev.hone.text.data.rating.Rating;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.task.TaskReader;
 
 /**
  * People's judgements of answers, as the rows that the stages of RLHF learn from.
@@ -29,7 +27,7 @@ import dev.hone.train.task.TaskReader;
  * @param pairs all pairs of each ranking, and one pair of each rated list; empty if no row prefers an answer
  * @param preferred the answers for SFT
  * @param singles the answers that have a rating of their own
- * @param scale of the scores; empty without scores, and in a resumed pipeline of an earlier version
+ * @param scale of the scores; empty without scores
  */
 public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, SingleAnswers singles,
         Optional<Rating> scale) {
@@ -55,15 +53,6 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
                 data.forModel(labelled.readOptions(data, DataKind.PREFERENCES), text));
     }
 
-    /** Resumed pipelines read one kind of judgements. */
-    static Dataset readOneKind(DataSettings data, LabelledSettings labelled, ModelText text) {
-        List<DataKind> found = new TaskReader(data, labelled, false).labelledKinds();
-        DataKind kind = Stream.of(DataKind.PREFERENCES, DataKind.JUDGED, DataKind.GRADED).filter(found::contains)
-                .findFirst().orElse(DataKind.PREFERENCES);
-        return Dataset.read(DataFolder.forTraining(data.inputs()),
-                data.forModel(labelled.readOptions(data, kind), text));
-    }
-
     /** Rows that rate a single answer are joined by their prompt. */
     static Preferences of(Dataset read) {
         List<Sample> rows = new RowList<>();
@@ -79,10 +68,6 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
             } else {
                 singles.computeIfAbsent(PromptGroups.digest(row.prompt()), _ -> new ArrayList<>()).add(i);
             }
-        }
-        if (!TokenRules.current().interpretsLabels()) {
-            singles.values().forEach(places -> rows.add(joined(places.stream().map(read.samples()::get).toList())));
-            return new Preferences(rows, pairs(rows, read.schema()));
         }
         List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray())
                 .samples();
@@ -129,7 +114,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
                 i -> i < first.size() ? first.get(i) : second.get(i - first.size()), first, second);
     }
 
-    /** The answers that any row marks as unsafe, and those with a bad mean score. Resumed pipelines know only stars. */
+    /** The answers that any row marks as unsafe, and those with a bad mean score. Without a scale, stars count. */
     private static Set<List<UUID>> bad(List<Sample> rows, Optional<Rating> scale) {
         boolean stars = scale.isEmpty() && AnswerChoice.hasStars(rows);
         Map<List<UUID>, Double> leads = new HashMap<>();
@@ -145,13 +130,6 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         }
         leads.values().removeIf(lead -> lead >= 0);
         return leads.keySet();
-    }
-
-    /** Resumed pipelines keep each rating as another answer. */
-    private static Sample joined(List<Sample> singles) {
-        return new Sample(singles.getFirst().prompt(), singles.stream().map(row -> row.answers().getFirst()).toList(),
-                Map.of(Label.SCORE, singles.stream().map(row -> values(row).getFirst()).toList()))
-                .at(singles.getFirst().origin());
     }
 
     /** For each answer a number that is higher for a better one. */
@@ -173,7 +151,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
     }
 
     /**
-     * The answers that are the best of more rows than they are the worst of, each once. In resumed pipelines, a row of
+     * The answers that are the best of more rows than they are the worst of, each once. A row of
      * equal ratings counts for its first answer, unless they are below the mean of all ratings.
      */
     private static List<Sample> preferred(List<Sample> rows, Set<List<UUID>> bad) {

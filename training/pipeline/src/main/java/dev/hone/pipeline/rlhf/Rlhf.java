@@ -38,7 +38,6 @@ import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.ReadFiles;
@@ -267,7 +266,7 @@ public final class Rlhf {
         PipelineProgress.plan(settings.out(), draft.estimate().seconds());
         writeFile(draft.content().yaml()
                 .replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
-        new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());
+        new RlhfInputs(digests, obstacle).write(settings.out());
     }
 
     private static List<String> files(RlhfData data) {
@@ -343,7 +342,7 @@ public final class Rlhf {
                 && flags.remove("previous");
         if (!Collections.disjoint(flags, Config.declarations(settings).keySet())) { return false; }
         Optional<RlhfInputs> inputs = stored.filter(each -> !derives && each.hasSame(DATA_SETS, digests))
-                .or(() -> versions(stored).flatMap(rules -> derive(rules, local, digests).stream()).findFirst());
+                .or(() -> derive(local, digests));
         if (inputs.isEmpty()) { return false; }
         if (!flags.isEmpty() || !moved.isEmpty()) {
             Optional<PipelineFile.Content> content = new FileUpdate(RlhfStages.kinds(settings, method), overrides,
@@ -357,22 +356,12 @@ public final class Rlhf {
         return true;
     }
 
-    /** The rules that may have derived the folder's rows. The first pipelines had the second version. */
-    private static Stream<TokenRules> versions(Optional<RlhfInputs> stored) {
-        return stored.map(inputs -> Stream.of(inputs.rules()))
-                .orElseGet(() -> EnumSet.range(TokenRules.SECOND, TokenRules.LATEST).stream()
-                        .sorted(Comparator.reverseOrder()));
-    }
-
     /** Empty if the inputs give other rows than those in the folder. */
-    private Optional<RlhfInputs> derive(TokenRules rules, RlhfSettings local, Map<String, String> digests) {
+    private Optional<RlhfInputs> derive(RlhfSettings local, Map<String, String> digests) {
         try {
-            RlhfSettings found = rules.interpretsLabels()
-                    ? local
-                    : Models.names(notes).withFirstDataRules().resolve(settings);
-            RlhfData data = rules.during(() -> writeRows(found, List.of(method), _ -> {}));
+            RlhfData data = writeRows(local, List.of(method), _ -> {});
             Path kept = settings.out().resolve(DATA);
-            return Optional.of(new RlhfInputs(rules, digests, data.obstacle()))
+            return Optional.of(new RlhfInputs(digests, data.obstacle()))
                     .filter(_ -> files(data).stream()
                             .allMatch(name -> isSame(newRows().resolve(name), kept.resolve(name))));
         } catch (DataException | ConfigException | HubException different) {

@@ -12,7 +12,6 @@ import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Feedback;
@@ -59,7 +58,6 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
      * @param methods the methods that fit the user's flags; safety labels decide between several
      */
     static RlhfData write(RlhfSettings settings, List<Method> methods, Path folder, Consumer<String> notes) {
-        boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows
         DataSettings judged = data(settings, mainFiles(settings), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class,
@@ -69,7 +67,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         read.ifPresent(each -> Ratings.requireUsed(settings.ratingScale(), each.schema().ratings()));
         Method method = method(methods, read.map(each -> grouped(each, settings)), notes);
         Preferences preferences = read.map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
-        SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
+        SingleAnswers singles = preferences.singles();
 
         List<Sample> demonstrations = List.of();
         boolean wholeDialogues = false;
@@ -89,10 +87,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         if (settings.dividesPrompts()) { drawn = drawn.and(heldOut(settings, prompts.orElseThrow())); }
         Optional<RatedRun> begun = Optional.of(new RatedRun(settings.out())).filter(run -> run.keepsSplit(settings));
         drawn = continued(drawn, settings, begun, prompts.orElseGet(preferences::rows));
-        HeldOutPrompts heldOut = earlier
-                ? drawn
-                : drawn.exceptGreetingsOf(Preferences.both(preferences.pairs(), singles.answers()))
-                        .exceptGreetingsOf(demonstrations).exceptGreetingsOf(prompts.orElse(List.of()));
+        HeldOutPrompts heldOut = drawn.exceptGreetingsOf(Preferences.both(preferences.pairs(), singles.answers()))
+                .exceptGreetingsOf(demonstrations).exceptGreetingsOf(prompts.orElse(List.of()));
         RowGroups groups = groups(settings);
         SingleAnswers.Paired paired = singles.pair(heldOut::contains, row -> groups.name(row.origin()));
         report(paired, notes);
@@ -163,9 +159,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     /** Files whose columns have no ratings get directions. */
     private static Dataset preferences(DataSettings data, LabelledSettings labelled, ModelText text) {
         try {
-            return TokenRules.current().usesAllJudgements()
-                    ? Preferences.read(data, labelled, text)
-                    : Preferences.readOneKind(data, labelled, text);
+            return Preferences.read(data, labelled, text);
         } catch (DataException refused) {
             if (!refused.concernsColumns()) { throw refused; }
             throw new DataException("the preferences have no ratings that Hone can find. " + RlhfChecks.WITHOUT_RATINGS
@@ -207,7 +201,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                     && reader.of(Supervision.PAIRS, rows).heldOutRows() > 0;
             return enough ? (double) Task.heldOutOf(count) : 0;
         });
-        if (split > 0 && settings.evalSplit().isEmpty() && TokenRules.current().countsHeldOutPrompts()) {
+        if (split > 0 && settings.evalSplit().isEmpty()) {
             DataSettings limit = data(settings, settings.preferences(), Map.of("eval_split", MOST_HELD_OUT));
             return new HeldOutPrompts(rows, limit, prompts -> {
                 int independent = Math.min(count, prompts); // a pair of single answers takes two prompts

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 
@@ -12,7 +11,7 @@ import dev.hone.train.checkpoint.RunFiles;
  * @param digests of the data sets and models, by key
  * @param obstacle why only SFT runs
  */
-record RlhfInputs(TokenRules rules, Map<String, String> digests, Optional<String> obstacle) {
+record RlhfInputs(Map<String, String> digests, Optional<String> obstacle) {
     private static final String FILE = "inputs.json";
 
     static Optional<RlhfInputs> read(Path out) {

@@ -6,7 +6,6 @@ import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.text.Message;
 import dev.hone.text.RowTexts;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -111,7 +110,7 @@ public final class StageRows {
     /** The policy answers these prompts in each evaluation, so their number is limited. */
     private List<Sample> evaluated(List<Sample> prompts) {
         List<Sample> held = prompts.stream().filter(heldOut::contains).toList();
-        if (held.size() <= MOST_EVALUATED || !TokenRules.current().countsHeldOutPrompts()) { return held; }
+        if (held.size() <= MOST_EVALUATED) { return held; }
         Predicate<Sample> stays = row -> evaluatedBefore.contains(PromptGroups.digest(row.prompt()));
         List<Sample> kept = held.stream().filter(stays).toList();
         return kept.size() >= MOST_EVALUATED

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.testkit.Golden;
-import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,6 @@ class RlhfDataTest {
         RlhfSettings settings = pairs(1180, i -> i / 10, Map.of());
 
         assertThat(heldOut(settings)).containsExactly(23, 230);
-        assertThat(TokenRules.FIFTH.during(() -> heldOut(settings))).containsExactly(10, 100);
         assertThat(heldOut(pairs(1180, i -> i / 10, Map.of("eval_split", 50)))).containsExactly(5, 50);
     }
 
