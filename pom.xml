@@ -37,7 +37,6 @@
     <module>training/reward</module>
     <module>training/environment</module>
     <module>training/train</module>
-    <module>packaging/eval</module>
     <module>training/tracker</module>
     <module>training/pipeline</module>
     <module>serve</module>
@@ -46,7 +45,6 @@
     <module>integrations/maven-plugin</module>
     <module>integrations/langchain4j</module>
     <module>integrations/spring-boot</module>
-    <module>packaging/compat</module>
     <module>api</module>
     <module>examples</module>
     <module>bench</module>
@@ -187,7 +185,6 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.hone</groupId><artifactId>hone-compat</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.bytedeco</groupId><artifactId>javacpp</artifactId><version>${javacpp.version}</version></dependency>
       <dependency><groupId>org.bytedeco</groupId><artifactId>pytorch</artifactId><version>${pytorch.version}</version></dependency>
       <dependency><groupId>org.bytedeco</groupId><artifactId>openblas</artifactId><version>${openblas.version}</version></dependency>

@@ -28,14 +28,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("data", type=Path)
     parser.add_argument("work", type=Path)
-    parser.add_argument("--methods", nargs="+", choices=list(TRIALS), default=list(TRIALS))
-    parser.add_argument("--hone", type=Path, default=Path(__file__).resolve().parent.parent / "hone")
     options = parser.parse_args()
-    task = Task("begin-wow", Bench(options.hone, options.data, options.work / "gain", []))
+    options.work.mkdir(parents=True, exist_ok=True)
+    task = Task("begin-wow", Bench(Path(__file__).resolve().parent.parent / "hone", options.data, options.work, []))
     task.prepare()
     print_header()
-    for method in options.methods:
-        for settings in TRIALS[method]:
+    for method, trials in TRIALS.items():
+        for settings in trials:
             task.trial(flags(method=method) + settings, picks=False)
 
 

@@ -25,7 +25,6 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-compat</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -28,4 +28,76 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- As in the parent. Other builds need neither the check nor the integrations. -->
+      <id>checks</id>
+      <!-- They are built first, because japicmp and the tests read their classes. They stay off the class path. -->
+      <dependencies>
+        <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+        <dependency><groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+        <dependency><groupId>dev.hone</groupId><artifactId>hone-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+        <dependency><groupId>dev.hone</groupId><artifactId>hone-spark</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>${japicmp.version}</version>
+            <executions>
+              <execution>
+                <id>public-api</id>
+                <phase>verify</phase>
+                <goals><goal>cmp</goal></goals>
+              </execution>
+            </executions>
+            <configuration>
+              <!-- The promised classes of the last version, without method bodies (CONTRIBUTING.md, "Public API"). -->
+              <oldVersion><file><path>${project.basedir}/api/baseline.jar</path></file></oldVersion>
+              <!-- All modules together: a class may move to another one. -->
+              <newVersions>
+                <configurationFile><path>${project.basedir}/../../core/config/target/hone-config-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/decision/target/hone-decision-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/onnx/target/hone-onnx-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/hub/target/hone-hub-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/text/target/hone-text-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/tensor/target/hone-tensor-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/objective/target/hone-objective-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/model/target/hone-model-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/rollout/target/hone-rollout-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/runtime/target/hone-runtime-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/pipeline/target/hone-pipeline-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/spring-boot/target/hone-spring-boot-starter-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/spark/target/hone-spark-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../api/target/hone-${project.version}.jar</path></configurationFile>
+              </newVersions>
+              <parameter>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <ignoreMissingClasses>true</ignoreMissingClasses>
+                <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
+                <skipXmlReport>true</skipXmlReport>
+                <skipHtmlReport>true</skipHtmlReport>
+                <skipMarkdownReport>true</skipMarkdownReport>
+              </parameter>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -107,14 +107,6 @@ public final class Hone {
     /** Like {@link #train(String)}, with the model of a run. An adapter is trained further. */
     public static TaskBuilder train(Trained model) { return new TaskBuilder().model(model); }
 
-    /**
-     * Trains with the method that fits a data file, as {@code hone train} does. This builder has only settings by key,
-     * and prints its progress to standard error.
-     */
-    public static dev.hone.train.run.Hone train(String model, String data, String out) {
-        return dev.hone.train.run.Hone.train(model, data, out);
-    }
-
     /** Learns from preferences with SFT, a reward model and reinforcement learning. The model is a folder or a name on the hub. */
     public static RlhfBuilder rlhf(String model) { return new RlhfBuilder(model); }
 

@@ -28,6 +28,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.runtime.ModelLoader;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.encode.Packed;
@@ -36,7 +37,6 @@ import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Recipe;
-import dev.hone.train.run.Hone;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
@@ -286,7 +286,7 @@ class JourneysTest {
                 hone("generate --dtype fp32 --json true --temperature 0 --max_new_tokens 1 --ilql_beta 0 --model",
                         model, "--prompt", List.of(QUESTION)));
         agree("generate", result.at("/policy_logprobs/0").doubleValue(), expected.next);
-        try (LocalModel opened = Hone.open(model.toString())) {
+        try (LocalModel opened = ModelLoader.of(model.toString()).languageModel()) {
             ChatRequest request = new ChatRequest(List.of(Message.user(QUESTION)),
                     ReplyOptions.DEFAULT.withMaxTokens(1).withTemperature(0));
             assertThat(opened.template().isEmpty()).isEqualTo(isPlain());
@@ -294,7 +294,7 @@ class JourneysTest {
             assertThat(prompt).as("the prompt in Java").isEqualTo(expected.prompt);
             double found = opened.complete(prompt, request.options()).await(_ -> {}).getFirst().rollout()
                     .policyLogProbs()[0];
-            if (ComputeDType.AUTO.on(Device.best()) == DType.FLOAT32) { // Hone.open has no setting for the type
+            if (ComputeDType.AUTO.on(Device.best()) == DType.FLOAT32) { // the loader chose the type
                 agree("Java", found, expected.next);
             }
         }

@@ -28,10 +28,6 @@ public record Described(String name, Map<String, String> options) {
         return new Described(form.group(1), options);
     }
 
-    /** @deprecated Use {@link #options}. */
-    @Deprecated
-    public Map<String, String> said() { return options; }
-
     /** The options as flags of a command line, in order: {@code --share=0.2}, {@code --size=1000}. */
     public List<String> flags() {
         return options.entrySet().stream().map(option -> "--" + option.getKey() + "=" + option.getValue()).toList();

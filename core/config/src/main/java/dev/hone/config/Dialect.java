@@ -58,10 +58,6 @@ public final class Dialect {
     /** Adds tools whose files must be converted first, so that error messages can name them. */
     public Dialect withRelatives(List<ForeignTool> tools) { return new Dialect(yaml, List.copyOf(tools)); }
 
-    /** @deprecated Use {@link #withRelatives}. */
-    @Deprecated
-    public Dialect beside(List<ForeignTool> tools) { return withRelatives(tools); }
-
     List<ForeignTool> relatives() { return relatives; }
 
     private static Map<String, Map<String, Object>> parse(String yaml) {

@@ -92,12 +92,4 @@ public final class DefaultConfigs {
                 .forEach(key -> rope.set(key, text.get(key)));
         if (text.get("rope_scaling") instanceof ObjectNode scaling) { rope.without("rope_type").setAll(scaling); }
     }
-
-    /**
-     * Returns an empty text.
-     *
-     * @deprecated Similar keys do not mean equal computations, so errors no longer suggest another family.
-     */
-    @Deprecated
-    public static String nearest(HubConfig config) { return ""; }
 }

@@ -190,22 +190,6 @@ public enum GgufArchitecture {
         return Stream.of(values()).map(each -> each.title).distinct().collect(Collectors.joining(", "));
     }
 
-    /**
-     * The Hugging Face name of a GGUF tensor; empty for tensors that belong to the configuration.
-     *
-     * @deprecated open the file with {@link GgufFolder#of}, which translates all names
-     */
-    @Deprecated
-    public Optional<String> inFolder(String name) { return names().inFolder(families.getFirst(), name); }
-
-    /**
-     * The GGUF name of a Hugging Face tensor; empty if this architecture has no such tensor.
-     *
-     * @deprecated write the file with {@code GgufExport}, which translates all names
-     */
-    @Deprecated
-    public Optional<String> inFile(String name) { return names().inFile(families.getFirst(), name); }
-
     private static Names names() {
         return ServiceLoader.load(Names.class, Names.class.getClassLoader()).findFirst().orElseThrow();
     }

@@ -48,7 +48,6 @@ class ArrowsTest {
         return new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .withImportOption(location -> !location.contains("tests.jar") && !location.contains("test-classes"))
-                .withImportOption(location -> !location.contains("compat")) // old names lie in packages of all modules
                 .importPackages("dev.hone");
     }
 

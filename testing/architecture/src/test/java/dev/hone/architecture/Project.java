@@ -26,7 +26,7 @@ final class Project {
 
     /** The binary names of the types that programs may use. */
     static List<String> publicTypes() {
-        return read(Clone.path("packaging/compat/api/types.txt")).lines().toList();
+        return read(Clone.path("testing/architecture/api/types.txt")).lines().toList();
     }
 
     /** Every main source of a module, sorted. */

@@ -18,7 +18,7 @@ class PublicApiTest {
     @Test
     void publicSignaturesHaveNoNewInternalTypes() {
         Set<String> types = Set.copyOf(Project.publicTypes());
-        List<String> listed = Project.read(Clone.path("packaging/compat/api/internal-types.txt")).lines().toList();
+        List<String> listed = Project.read(Clone.path("testing/architecture/api/internal-types.txt")).lines().toList();
         Set<String> found = new TreeSet<>();
         for (JavaClass type : ArrowsTest.CLASSES) {
             if (!types.contains(type.getName()) || !isReachable(type)) { continue; }

@@ -58,18 +58,10 @@ public interface Model extends AutoCloseable {
     default int vocabularyHeads() { return 1; }
 
     /** The number of layers that tokens pass through in addition to the layers of the {@linkplain #parts parts}. */
-    default int extraLayers() { return layersBeside(); }
-
-    /** @deprecated Use {@link #extraLayers}. */
-    @Deprecated
-    default int layersBeside() { return 0; }
+    default int extraLayers() { return 0; }
 
     /** Writes additional files to the folder of the first of the {@link #parts}. */
-    default void saveExtraFiles(Path folder, Function<Parameter, Tensor> weights) { saveBeside(folder, weights); }
-
-    /** @deprecated Use {@link #saveExtraFiles}. */
-    @Deprecated
-    default void saveBeside(Path folder, Function<Parameter, Tensor> weights) {}
+    default void saveExtraFiles(Path folder, Function<Parameter, Tensor> weights) {}
 
     /** The configuration to save with the weights. */
     ObjectNode savedConfig();

@@ -47,10 +47,6 @@ public record ActorCritic(Decoder policy, List<Critic> critics) implements Model
         return critics.stream().flatMap(critic -> critic.branch().stream()).mapToInt(Decoder::branchLayers).sum();
     }
 
-    /** @deprecated Use {@link #extraLayers}. */
-    @Deprecated
-    @Override public int layersBeside() { return extraLayers(); }
-
     @Override public ModuleTree modules() { return policy.modules(); }
 
     @Override public ObjectNode savedConfig() { return policy.savedConfig(); }

@@ -34,11 +34,6 @@ public record IlqlModel(Decoder policy, QValueHeads actionValues) implements Mod
     @Override
     public void saveExtraFiles(Path folder, Function<Parameter, Tensor> weights) { actionValues.save(folder, weights); }
 
-    /** @deprecated Use {@link #saveExtraFiles}. */
-    @Deprecated
-    @Override
-    public void saveBeside(Path folder, Function<Parameter, Tensor> weights) { saveExtraFiles(folder, weights); }
-
     @Override public void close() {
         policy.close();
         actionValues.close();

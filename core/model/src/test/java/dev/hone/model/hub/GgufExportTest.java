@@ -241,17 +241,6 @@ class GgufExportTest {
         assertThat(report.warnings()).singleElement().asString().contains("reads only text");
     }
 
-    @ParameterizedTest
-    @CsvSource({"LLAMA, blk.11.ffn_norm.weight, model.layers.11.post_attention_layernorm.weight",
-            "GEMMA4, blk.0.ffn_gate_up_exps.weight, model.layers.0.experts.gate_up_proj",
-            "QWEN35MOE, blk.2.ssm_a, model.layers.2.linear_attn.A_log",
-            "LFM2, token_embd_norm.weight, model.embedding_norm.weight"})
-    @SuppressWarnings("deprecation")
-    void anArchitectureTranslatesNames(GgufArchitecture architecture, String inFile, String inFolder) {
-        assertThat(architecture.inFolder(inFile)).contains(inFolder);
-        assertThat(architecture.inFile(inFolder)).contains(inFile);
-    }
-
     /** A golden model with a pre-tokenizer and sizes that llama.cpp knows. */
     private Path seeing(String name) throws IOException {
         Path model = Files.createDirectories(folder.resolve(name));

@@ -119,14 +119,6 @@ public interface Collective extends AutoCloseable {
     /** The latest message under a key, if a rank has published one. */
     default Optional<byte[]> published(String key) { return Optional.empty(); }
 
-    /** @deprecated Use {@link #publish}. */
-    @Deprecated
-    default void tell(String key, byte[] message) { publish(key, message); }
-
-    /** @deprecated Use {@link #published}. */
-    @Deprecated
-    default Optional<byte[]> heard(String key) { return published(key); }
-
     /** Waits days for ranks that are alive, instead of hours. A lost rank is still noticed. */
     default void allowLongWaits() {}
 

@@ -2,7 +2,6 @@ package dev.hone.eval.statistics;
 
 import module java.base;
 import dev.hone.reward.metric.CountScore;
-import dev.hone.reward.metric.SetMetric;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /**
@@ -22,14 +21,6 @@ public record Resampling(CountScore scoring, List<double[]> now, List<double[]> 
                     + " rows: expected the same rows, at least one");
         }
     }
-
-    /**
-     * The metric, if this was created with a {@link SetMetric}.
-     *
-     * @deprecated Use {@link #scoring}.
-     */
-    @Deprecated
-    public SetMetric metric() { return (SetMetric) scoring; }
 
     /** The 95 % interval of the difference, from 1,000 selections. */
     public Interval interval(long seed) { return widened(differences(draws(seed))); }

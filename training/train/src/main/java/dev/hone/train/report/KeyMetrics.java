@@ -61,10 +61,6 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                 secondary.stream().filter(names::contains).toList());
     }
 
-    /** @deprecated Use {@link #secondary}. */
-    @Deprecated
-    public List<String> beside() { return secondary; }
-
     /** Returns the names of all key metrics. */
     public List<String> names() {
         return Stream.concat(watched.stream().map(Figure::metric), secondary.stream()).toList();

@@ -23,7 +23,6 @@ public final class MetricWindow implements Stateful {
     private static final String SECONDS = "step_seconds";
 
     private MetricTotals open = MetricTotals.NONE;
-    private MetricTotals last = MetricTotals.NONE;
     private long step;
 
     /** Adds the metrics of one step. NaN values are ignored. */
@@ -49,19 +48,10 @@ public final class MetricWindow implements Stateful {
     /** Returns the aggregated metrics since the last row and starts a new window; empty if no metrics were added. */
     public Optional<Map<String, Double>> close() {
         if (open.totals().isEmpty()) { return Optional.empty(); }
-        last = open;
+        Map<String, Double> row = open.reported();
         open = MetricTotals.NONE;
-        return Optional.of(last.reported());
+        return Optional.of(row);
     }
-
-    /**
-     * Aggregates the last row and all steps since then, so that the result covers at least one full row and the newest
-     * step.
-     *
-     * @deprecated The result is a mean over several steps. {@link RunListener#step} has the metrics of each step.
-     */
-    @Deprecated
-    public Map<String, Double> recent() { return last.plus(open).reported(); }
 
     /** Saves the open window, so that a resumed run writes the same rows as an uninterrupted one. */
     @Override public StateDict stateDict() {

@@ -10,8 +10,7 @@ import dev.hone.hub.Hub;
  * place; otherwise a new line is printed at intervals. The line contains the run's {@linkplain KeyMetrics key metrics},
  * {@code tokens_per_second} and {@code learning_rate}. Evaluations and messages are printed on separate lines.
  */
-@SuppressWarnings("deprecation") // programs may still use it as a MetricSink
-public final class ProgressLine implements RunListener, MetricSink {
+public final class ProgressLine implements RunListener {
     private static final String CLEAR_LINE = "\r\u001b[K";
     private static final int WIDTH = 79;
     private static final long REPAINT_NANOS = 100_000_000;
@@ -64,21 +63,6 @@ public final class ProgressLine implements RunListener, MetricSink {
 
     /** Whether standard error is a terminal on which a line can be updated. */
     public static boolean updatesInPlace() { return rewrites(onTerminal(), System.getenv()); }
-
-    /** @deprecated Use {@link #standard(PrintStream)}; {@link #started} has the number of steps. */
-    @Deprecated
-    public static ProgressLine standard(PrintStream out, long totalSteps) {
-        ProgressLine line = standard(out);
-        line.totalSteps = totalSteps;
-        return line;
-    }
-
-    /** @deprecated Use {@link #step} and {@link #metrics}. */
-    @Deprecated
-    @Override public void record(long step, Map<String, Double> values) {
-        metrics(step, values);
-        if (values.keySet().stream().anyMatch(name -> !name.startsWith("eval_"))) { step(step, values); }
-    }
 
     /**
      * Returns whether to update the line in place. This requires a capable terminal, with {@code NO_COLOR} and

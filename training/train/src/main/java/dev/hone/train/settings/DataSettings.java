@@ -163,10 +163,6 @@ public record DataSettings(
         return new ReplyProperties(properties, propertyDropout, ReplyProperties.apart(template.get())).of(samples);
     }
 
-    /** @deprecated Use {@link #withInstructions}. */
-    @Deprecated
-    public Dataset told(Dataset given, Optional<ChatTemplate> template) { return withInstructions(given, template); }
-
     private Dataset withSystem(Dataset given, Optional<ChatTemplate> template) {
         new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();

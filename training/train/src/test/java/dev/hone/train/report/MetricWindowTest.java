@@ -9,7 +9,6 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.loop.StepReport;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // recent() stays for older programs
 class MetricWindowTest {
     private static Map<String, Double> step(int step) {
         Map<String, Double> metrics = new LinkedHashMap<>(
@@ -52,20 +51,7 @@ class MetricWindowTest {
     void aRowOfOneStepIsThatStep() {
         MetricWindow window = new MetricWindow();
         window.add(7, step(7));
-        assertThat(window.recent()).isEqualTo(step(7));
         assertThat(window.close()).contains(step(7));
-    }
-
-    @Test
-    void theNewestFiguresNeverStandForFewerStepsThanARow() {
-        MetricWindow window = new MetricWindow();
-        window.add(1, Map.of("loss", 4.0));
-        window.add(2, Map.of("loss", 2.0));
-        assertThat(window.close()).contains(Map.of("loss", 3.0));
-        assertThat(window.recent()).containsEntry("loss", 3.0);
-        window.add(3, Map.of("loss", 0.0));
-        assertThat(window.recent()).containsEntry("loss", 2.0);
-        assertThat(window.close()).contains(Map.of("loss", 0.0));
     }
 
     @Test

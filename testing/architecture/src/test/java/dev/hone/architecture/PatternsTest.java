@@ -1,3 +1,5 @@
+package dev.hone.architecture;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
@@ -24,7 +26,7 @@ class PatternsTest {
     void publicRecordsKeepTheirComponentsAndSealedTypesTheirCases() throws IOException {
         List<String> breaks = new ArrayList<>();
         int compared = 0;
-        try (ZipFile baseline = new ZipFile(Clone.path("packaging/compat/api/baseline.jar").toFile())) {
+        try (ZipFile baseline = new ZipFile(Clone.path("testing/architecture/api/baseline.jar").toFile())) {
             for (ZipEntry entry : Collections.list(baseline.entries())) {
                 try (InputStream current = getClass().getResourceAsStream("/" + entry.getName())) {
                     // japicmp reports removed types. A build without it also lacks the integrations.
