@@ -10,7 +10,6 @@ import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.testkit.Shared;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,9 +112,8 @@ class ThinkingTemplatesTest {
         assertThat(ChatTemplate.ofModelFolder(out.resolve("model")).orElseThrow()
                 .render(List.of(question(0)), ChatTemplate.Options.PROMPT).text())
                 .startsWith("system: Answer briefly.").endsWith("assistant: <think></think>");
-        Supplier<String> shown = () -> hone("data", data, "--model", Cli.MODEL, "--chat_template", template).out()
+        String shown = hone("data", data, "--model", Cli.MODEL, "--chat_template", template).out()
                 .replace("|", "");
-        assertThat(shown.get()).contains("enable_thinking=false", "<think></think>⟦");
-        assertThat(TokenRules.FIRST.during(shown)).doesNotContain("enable_thinking", "<think>");
+        assertThat(shown).contains("enable_thinking=false", "<think></think>⟦");
     }
 }

@@ -97,7 +97,7 @@ public final class AdapterFolder {
      * else its base's.
      */
     public static Path text(Path folder) {
-        return GgufFolder.text(isAdapter(folder) && Tokenizer.file(folder).isEmpty() ? baseFolder(folder) : folder);
+        return isAdapter(folder) && Tokenizer.file(folder).isEmpty() ? baseFolder(folder) : folder;
     }
 
     /** Whether a saved adapter belongs to a model with a score head (task type {@code SEQ_CLS}). */

@@ -3,7 +3,6 @@ package dev.hone.model;
 import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.gguf.GgufFile;
-import dev.hone.text.TokenRules;
 
 /**
  * Presents a GGUF file as a model folder. The configuration, tokenizer and chat template are extracted once into the
@@ -26,26 +25,14 @@ public final class GgufFolder {
     public static Path of(Path path) {
         if (!GgufFile.isOne(path)) { return RwkvFolder.of(path); }
         Path first = GgufFile.parts(path).getFirst();
-        return extracted(Files.exists(first) ? first : path, TokenRules.LATEST);
+        return HubFolder.derived(Files.exists(first) ? first : path, "gguf", "2", GgufFolder::extract);
     }
 
-    /** The folder with the tokenizer of a model. For a GGUF file, a resumed run gets the one that it began with. */
-    static Path text(Path folder) {
-        TokenRules rules = TokenRules.current();
-        return rules.readsAllGgufKeys() ? folder : weights(folder).map(file -> extracted(file, rules)).orElse(folder);
-    }
-
-    /** Each reading of the keys has a separate folder in the cache. */
-    private static Path extracted(Path path, TokenRules rules) {
-        return HubFolder.derived(path, "gguf", rules.readsAllGgufKeys() ? "2" : "1",
-                (file, made) -> extract(file, made, rules));
-    }
-
-    private static void extract(Path file, Path made, TokenRules rules) throws IOException {
+    private static void extract(Path file, Path made) throws IOException {
         try (GgufFile gguf = GgufFile.open(file)) {
             HubFolder.write(made.resolve("config.json"), GgufArchitecture.of(gguf).config(gguf));
-            HubFolder.write(made.resolve(GgufGeneration.FILE), GgufGeneration.config(gguf.metadata(), rules));
-            GgufTokenizer.write(gguf.metadata(), made, rules);
+            HubFolder.write(made.resolve(GgufGeneration.FILE), GgufGeneration.config(gguf.metadata()));
+            GgufTokenizer.write(gguf.metadata(), made);
             Files.writeString(made.resolve(SOURCE), file.toString());
         }
     }

@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,20 +14,17 @@ public final class GgufGeneration {
     /** The default of transformers. */
     private static final int TOP_K = 50;
     /** llama.cpp stops at tokens with these names, even if no key names them. */
-    private static final Set<String> TURN_ENDS = Set.of("<|im_end|>", "<|eot_id|>", "<|end|>", "<end_of_turn>",
-            "<end_of_utterance>", "<|return|>", "<|call|>");
-    /** It also stops at these, which the first rules lack. */
-    private static final Set<String> OTHER_ENDS = Set.of("<|eom_id|>", "<turn|>", "<|tool_response>", "<eos>",
+    private static final Set<String> ENDS = Set.of("<|im_end|>", "<|eot_id|>", "<|end|>", "<end_of_turn>",
+            "<end_of_utterance>", "<|return|>", "<|call|>", "<|eom_id|>", "<turn|>", "<|tool_response>", "<eos>",
             "<|endoftext|>", "<|end_of_text|>", "<|flush|>", "<|calls|>", "<EOT>", "_<EOT>", "[EOT]", "[EOS]", "[e~[",
             "<\uFF5Cend\u2581of\u2581sentence\uFF5C>");
 
     private GgufGeneration() {}
 
     /** Builds the {@code generation_config.json} of a GGUF file. */
-    static ObjectNode config(ObjectNode keys, TokenRules rules) {
+    static ObjectNode config(ObjectNode keys) {
         ObjectNode config = JsonMapper.shared().createObjectNode();
-        ends(keys, rules).forEach(config.putArray("eos_token_id")::add);
-        if (!rules.readsAllGgufKeys()) { return config; }
+        ends(keys).forEach(config.putArray("eos_token_id")::add);
         keys.path(TOKENIZER + SUPPRESSED).valueStream().filter(id -> id.asInt(-1) >= 0)
                 .forEach(id -> config.withArrayProperty(SUPPRESSED).add(id));
         Function<String, Optional<Float>> value = name -> keys.path(SAMPLING + name).asOptional()
@@ -48,27 +44,23 @@ public final class GgufGeneration {
         return config;
     }
 
-    private static Set<Integer> ends(ObjectNode keys, TokenRules rules) {
-        Set<Integer> ends = endsByName(keys, rules);
+    private static Set<Integer> ends(ObjectNode keys) {
+        Set<Integer> ends = endsByName(keys);
         Stream.of("eos", "eot", "eom").map(role -> keys.path(TOKENIZER + role + "_token_id"))
                 .filter(JsonNode::isIntegralNumber).forEach(id -> ends.add(id.asInt()));
         return ends;
     }
 
     /** The end tokens that llama.cpp recognises by their text. */
-    public static Set<Integer> endsByName(ObjectNode keys) { return endsByName(keys, TokenRules.LATEST); }
-
-    private static Set<Integer> endsByName(ObjectNode keys, TokenRules rules) {
+    public static Set<Integer> endsByName(ObjectNode keys) {
         List<String> tokens = keys.path(TOKENIZER + "tokens").valueStream().map(token -> token.asString("")).toList();
         boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply continues
-        boolean complete = rules.readsAllGgufKeys();
         Set<Integer> ends = new TreeSet<>();
         for (int id = 0; id < tokens.size(); id++) {
             String token = tokens.get(id);
             // in several vocabularies, </s> is a tag of HTML
-            boolean other = OTHER_ENDS.contains(token)
-                    || token.equals("</s>") && GgufTokenizer.isSpecial(keys, id, rules);
-            if (TURN_ENDS.contains(token) && !(channels && token.equals("<|end|>")) || complete && other) {
+            if (ENDS.contains(token) && !(channels && token.equals("<|end|>"))
+                    || token.equals("</s>") && GgufTokenizer.isSpecial(keys, id)) {
                 ends.add(id);
             }
         }

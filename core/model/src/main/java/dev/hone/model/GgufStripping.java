@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,8 +19,8 @@ public final class GgufStripping {
     private GgufStripping() {}
 
     /** Whether an added token of a GGUF file removes the white space after it. */
-    static boolean strips(JsonNode keys, String token, TokenRules rules) {
-        return rules.readsAllGgufKeys() && PHI3.matcher(keys.path(NAME).asString("")).find()
+    static boolean strips(JsonNode keys, String token) {
+        return PHI3.matcher(keys.path(NAME).asString("")).find()
                 && !KEEPING.contains(token);
     }
 

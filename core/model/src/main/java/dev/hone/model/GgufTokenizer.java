@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.ScoredBpe;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -91,9 +90,7 @@ public final class GgufTokenizer {
      *
      * @throws DataException if the tokenizer is not supported or its keys are inconsistent
      */
-    public static void write(ObjectNode keys, Path folder) { write(keys, folder, TokenRules.current()); }
-
-    static void write(ObjectNode keys, Path folder, TokenRules rules) {
+    public static void write(ObjectNode keys, Path folder) {
         String kind = keys.path(KEYS + "model").asString("");
         List<String> tokens = keys.path(KEYS + "tokens").valueStream().map(token -> token.asString("")).toList();
         List<Integer> types = keys.path(KEYS + "token_type").valueStream().map(type -> type.asInt(NORMAL)).toList();
@@ -104,7 +101,7 @@ public final class GgufTokenizer {
         }
         ObjectNode root = switch (kind) {
             case "gpt2" -> byteLevel(keys);
-            case "llama", "gemma4" -> sentencePiece(keys, tokens, rules);
+            case "llama", "gemma4" -> sentencePiece(keys, tokens);
             default -> throw new DataException("the file's tokenizer has the type '" + kind + "', expected gpt2"
                     + " (byte-level BPE) or llama (SentencePiece): use the model's safetensors release");
         };
@@ -116,8 +113,8 @@ public final class GgufTokenizer {
             vocabulary.put(tokens.get(id), id);
             if (type == UNKNOWN || type == CONTROL || type == USER_DEFINED) {
                 added.addObject().put("id", id).put("content", tokens.get(id)).put("single_word", false)
-                        .put("lstrip", false).put("rstrip", GgufStripping.strips(keys, tokens.get(id), rules))
-                        .put("normalized", false).put("special", isSpecial(keys, id, rules));
+                        .put("lstrip", false).put("rstrip", GgufStripping.strips(keys, tokens.get(id)))
+                        .put("normalized", false).put("special", isSpecial(keys, id));
             }
         }
         ObjectNode config = JSON.createObjectNode().put("tokenizer_class", "PreTrainedTokenizerFast")
@@ -141,10 +138,10 @@ public final class GgufTokenizer {
     }
 
     /** Whether replies leave a token of a GGUF file out. */
-    static boolean isSpecial(ObjectNode keys, int id, TokenRules rules) {
+    static boolean isSpecial(ObjectNode keys, int id) {
         int type = keys.path(KEYS + "token_type").path(id).asInt(NORMAL);
         if (type != USER_DEFINED) { return type == UNKNOWN || type == CONTROL; }
-        return rules.readsAllGgufKeys() && VISIBLE.contains(keys.path(KEYS + "tokens").path(id).asString(""));
+        return VISIBLE.contains(keys.path(KEYS + "tokens").path(id).asString(""));
     }
 
     private static Cut cut(ObjectNode keys) {
@@ -172,7 +169,7 @@ public final class GgufTokenizer {
         return root;
     }
 
-    private static ObjectNode sentencePiece(ObjectNode keys, List<String> tokens, TokenRules rules) {
+    private static ObjectNode sentencePiece(ObjectNode keys, List<String> tokens) {
         List<Float> scores = keys.path(KEYS + "scores").valueStream().map(score -> score.floatValue()).toList();
         if (scores.size() != tokens.size()) {
             throw new DataException("the file has %d tokens with %d scores, expected one for each: download it again"
@@ -180,7 +177,7 @@ public final class GgufTokenizer {
         }
         return ScoredBpe.json(tokens, scores,
                 Math.clamp(keys.path(KEYS + "unknown_token_id").asInt(0), 0, tokens.size() - 1),
-                keys.path(KEYS + "add_space_prefix").asBoolean(true), rules);
+                keys.path(KEYS + "add_space_prefix").asBoolean(true), true);
     }
 
     /** The post-processor that adds begin and end tokens to a text. */

@@ -19,7 +19,6 @@ import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -190,18 +189,14 @@ class GgufFolderTest {
     }
 
     @Test
-    void aResumedRunKeepsTheTokensOfTheFirstRules() {
+    void theKeysOfLlamaCppReachTheFolder() {
         Path folder = GgufFolder.of(copy("phi.gguf", keys -> {
             keys.putArray("tokenizer.ggml.suppress_tokens").add(7);
             return keys.put("general.name", "Phi3").put("general.sampling.temp", 0.7);
         }, _ -> true));
-        Path earlier = TokenRules.FIRST.during(() -> AdapterFolder.text(folder));
         assertThat(AdapterFolder.text(folder)).isEqualTo(folder);
         assertThat(folder.resolve("tokenizer.json")).content().contains("\"rstrip\":true");
-        assertThat(earlier.resolve("tokenizer.json")).content().doesNotContain("\"rstrip\":true");
         assertThat(GgufGeneration.read(folder).tokenIds("suppress_tokens")).containsExactly(7);
-        assertThat(GgufGeneration.read(earlier).json().propertyNames()).containsExactly("eos_token_id");
-        assertThat(earlier.resolve("config.json")).hasSameTextualContentAs(folder.resolve("config.json"));
     }
 
     /** Templates are not trusted wherever they come from. */

@@ -3,7 +3,6 @@ package dev.hone.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +22,7 @@ class GgufGenerationTest {
                 {"tokenizer.ggml.model": "gemma4", "tokenizer.ggml.eos_token_id": 0,
                  "tokenizer.ggml.tokens": ["<turn|>", "<|tool_response>", "<|eom_id|>", "</s>", "<|im_end|>", "<pad>"],
                  "tokenizer.ggml.token_type": [3, 4, 3, 4, 3, 3]}""");
-        assertThat(GgufGeneration.config(keys, TokenRules.LATEST)).hasToString("{\"eos_token_id\":[0,1,2,4]}");
-        assertThat(GgufGeneration.config(keys, TokenRules.FIRST)).hasToString("{\"eos_token_id\":[0,4]}");
+        assertThat(GgufGeneration.config(keys)).hasToString("{\"eos_token_id\":[0,1,2,4]}");
     }
 
     @ParameterizedTest
@@ -37,14 +35,14 @@ class GgufGenerationTest {
             """)
     void settingsComeBack(String saved, String expected) throws IOException {
         Files.writeString(folder.resolve(GgufGeneration.FILE), saved);
-        ObjectNode read = GgufGeneration.config(GgufGeneration.keys(folder, 10), TokenRules.LATEST)
+        ObjectNode read = GgufGeneration.config(GgufGeneration.keys(folder, 10))
                 .without("eos_token_id");
         assertThat(json(read.toString())).isEqualTo(json(expected));
     }
 
     @Test
     void oneSamplingKeyIsEnoughToSample() {
-        assertThat(GgufGeneration.config(json("{\"general.sampling.top_k\": -1}"), TokenRules.LATEST))
+        assertThat(GgufGeneration.config(json("{\"general.sampling.top_k\": -1}")))
                 .hasToString("{\"eos_token_id\":[],\"do_sample\":true,\"top_k\":0}");
     }
 }

@@ -6,7 +6,6 @@ import dev.hone.model.GgufGeneration;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.sampling.Sampling;
-import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -51,7 +50,7 @@ public record GenerationDefaults(Sampling sampling, Set<Integer> endTokens, Opti
     @Internal
     public static TokenSet suppressed(Decoder model) {
         Optional<Path> folder = model.config().folder();
-        if (folder.isEmpty() || !TokenRules.current().suppressesTokens()) { return TokenSet.of(); }
+        if (folder.isEmpty()) { return TokenSet.of(); }
         HubConfig config = GgufGeneration.read(folder.get());
         int vocabulary = model.vocabulary();
         TokenSet tokens = TokenSet.of(config.tokenIds(GgufGeneration.SUPPRESSED).stream().mapToInt(Integer::intValue)

@@ -11,7 +11,6 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.SpeculativeDecoding;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.TokenSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,13 +48,6 @@ class SuppressedTokensTest {
                 assertThat(written(engine, new GenerationConfig(12, 1, SAMPLED.sampling(), StoppingCriteria.at(3))
                         .with(AllowedTokens.WHOLE.withMinNewTokens(12)))).containsOnly(4);
             }
-        }
-    }
-
-    @Test
-    void aResumedRunOfTheFirstRulesSamplesAsBefore() throws IOException {
-        try (Decoder model = model("[0, 1, 2, 5]")) {
-            assertThat(TokenRules.FIRST.during(() -> written(RolloutEngine.builder(model), SAMPLED))).contains(0, 5);
         }
     }
 

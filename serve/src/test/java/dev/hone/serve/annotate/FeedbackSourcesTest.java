@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.runtime.Recorder;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
@@ -135,6 +134,5 @@ class FeedbackSourcesTest {
         assertThat(rows.schema().feedback()).contains("14 judgements read, 9 combined with an earlier one, 12 unused;"
                 + " 1 answer with contradictory judgements, 2 changed by the redactor");
         assertThat(rows.schema().warnings()).singleElement().asString().contains("the redactor changed 2 good answers");
-        assertThat(TokenRules.SECOND.during(() -> read(folder, DataKind.DEMONSTRATIONS)).size()).isEqualTo(3);
     }
 }

@@ -35,9 +35,10 @@ class ArrowsTest {
             Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),
             Map.entry("train", upTo("tracker")),
             Map.entry("eval", upTo("eval")),
+            Map.entry("stored", upTo("stored")),
             Map.entry("tracker", List.of("config", "train")),
             Map.entry("pipeline", upTo("tracker")),
-            Map.entry("serve", upTo("eval")),
+            Map.entry("serve", Stream.concat(upTo("eval").stream(), Stream.of("stored")).toList()),
             Map.entry("cli", upTo("cli")));
 
     static final JavaClasses CLASSES = read();
@@ -77,6 +78,16 @@ class ArrowsTest {
                 .resideInAPackage(packageOf("eval")).check(CLASSES);
         noClasses().that().resideInAPackage(packageOf("eval")).should().dependOnClassesThat()
                 .resideInAPackage("dev.hone.train.run").check(CLASSES);
+    }
+
+    /** Stored data is converted before a run begins, so the trainer sees only today's formats. */
+    @Test
+    void onlyRunsUseStored() {
+        noClasses().that().resideInAPackage(packageOf("train")).and().resideOutsideOfPackage("dev.hone.train.run")
+                .should()
+                .dependOnClassesThat().resideInAPackage(packageOf("stored")).check(CLASSES);
+        noClasses().that().resideInAPackage(packageOf("stored")).should().dependOnClassesThat()
+                .resideInAPackage("dev.hone.train.run").allowEmptyShould(true).check(CLASSES);
     }
 
     @Test

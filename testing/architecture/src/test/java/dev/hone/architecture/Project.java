@@ -8,7 +8,7 @@ final class Project {
     /** The modules whose code is the product, each a folder and a package of the same name. */
     static final List<String> MODULES = List.of("config", "decision", "onnx", "hub", "text", "tensor", "objective",
             "model", "rollout",
-            "runtime", "reward", "environment", "train", "eval", "tracker", "pipeline", "serve", "cli");
+            "runtime", "reward", "environment", "train", "eval", "stored", "tracker", "pipeline", "serve", "cli");
 
     private static final Map<String, List<Path>> SOURCES = new ConcurrentHashMap<>();
     private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
@@ -19,7 +19,7 @@ final class Project {
 
     /** The folder of a module of the product: in {@code core}, in {@code training} or at the root. */
     static Path folder(String module) {
-        String name = module.equals("eval") ? "train" : module; // hone-train contains both packages
+        String name = List.of("eval", "stored").contains(module) ? "train" : module; // hone-train contains these packages
         return Stream.of("core/", "training/", "").map(group -> Clone.path(group + name))
                 .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
     }

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.model.LayerSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
-import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
@@ -53,11 +52,8 @@ public record PrefixSharing(int repeatsPerToken) {
 
     /** For completions that share their prompt: equal ones, and their equal beginnings, are then computed once too. */
     public static PrefixSharing ofCompletions(Packed sequences, Backbone model) {
-        return sequences.isBranched() && joinsEqualRows() ? training(model) : NONE;
+        return sequences.isBranched() ? training(model) : NONE;
     }
-
-    /** A run that began with older rules computes equal rows separately, so that its sums keep their rounding. */
-    static boolean joinsEqualRows() { return TokenRules.current().joinsEqualRows(); }
 
     public boolean isOn() { return repeatsPerToken > 1; }
 

@@ -54,9 +54,7 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
         List<Encoded> distinct = new ArrayList<>();
         List<Integer> order = new ArrayList<>();
         for (Encoded row : rows) {
-            Object key = PrefixSharing.joinsEqualRows()
-                    ? List.of(IntBuffer.wrap(row.ids()), answerStart(model, row))
-                    : order.size();
+            Object key = List.of(IntBuffer.wrap(row.ids()), answerStart(model, row));
             order.add(places.computeIfAbsent(key, _ -> {
                 distinct.add(row);
                 return distinct.size() - 1;

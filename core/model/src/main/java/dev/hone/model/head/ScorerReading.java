@@ -8,7 +8,6 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.family.Families;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.encode.ScorerInput.Format;
@@ -82,15 +81,13 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
     /** @param config describes the head; that of an adapter can be in the folder of its base */
     public static ScorerReading of(Path folder, HubConfig config) {
         boolean scores = AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : ScoreConfig.scores(config);
-        if (!TokenRules.current().readsScorersAsPublished() || scores && isFromHone(folder, config)) {
-            return new ScorerReading(ScorerInput.PLAIN).withSaved(config);
-        }
+        if (scores && isFromHone(folder, config)) { return new ScorerReading(ScorerInput.PLAIN).withSaved(config); }
         Path base = config.folder().orElse(folder);
         ScorerFolder marks = new ScorerFolder(base);
         // The separator of a pair would lose its case too, so only an uncased tokenizer converts the text.
         ScorerInput standard = standard(!scores || ScoreConfig.labels(config) == 1 && !marks.isCrossEncoder());
         ScorerInput prompted = standard.with("prefix", marks.defaultPrompt())
-                .with("lower_case", marks.lowersCase() && !(followsLibraries() && marks.hasUncasedTokenizer()));
+                .with("lower_case", marks.lowersCase() && !marks.hasUncasedTokenizer());
         if (scores) {
             return published(folder, config, marks, marks.isCrossEncoder() ? prompted : standard).withSaved(config);
         }
@@ -99,7 +96,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
                 ? prompted
                 : prompted.with(FORMAT, Format.TEXT).with(END, Mark.TOKENIZER).with(SKIP, false);
         ScorerReading bare = new ScorerReading(embedded).withUnpooledPrefix(base, config);
-        if (!followsLibraries() || !marks.readsMessages()) { return bare.withSaved(config); }
+        if (!marks.readsMessages()) { return bare.withSaved(config); }
         return framed(embedded, marks.rendered(ScorerInput.PROMPT + ScorerInput.ANSWER))
                 .orElseGet(() -> guessed(bare.input, folder, FRAME,
                         "texts without its chat template, which it cannot apply",
@@ -107,17 +104,13 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
                 .withSaved(config);
     }
 
-    private static boolean followsLibraries() { return TokenRules.current().followsScorerLibraries(); }
-
     /** @param frame the result of a chat template, which includes the default prompt and all special tokens */
     private static Optional<ScorerReading> framed(ScorerInput input, Optional<String> frame) {
         return frame.filter(ScorerInput::isFrame).map(text -> new ScorerReading(
                 input.with(FRAME, text).with("prefix", "").with("token_types", false)));
     }
 
-    private static ScorerReading unknown() {
-        return new ScorerReading(TokenRules.current().readsScorersAsPublished() ? standard(true) : ScorerInput.PLAIN);
-    }
+    private static ScorerReading unknown() { return new ScorerReading(standard(true)); }
 
     /** @param answers whether the model scores answers. Classifiers and cross-encoders read any texts. */
     private static ScorerInput standard(boolean answers) {
@@ -126,7 +119,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
 
     /** For a reward model. Unless its input says otherwise, it never reads reasoning. */
     public ScorerReading ofAnswers() {
-        return input.reasoning() == Reasoning.AUTO && TokenRules.current().scoresOneAnswerText()
+        return input.reasoning() == Reasoning.AUTO
                 ? new ScorerReading(input.with(ScorerInput.REASONING, Reasoning.NEVER), pooling, guess)
                 : this;
     }
@@ -155,20 +148,20 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         ScoreFormat library = ScoreFormat.of(config);
         if (library != ScoreFormat.TRANSFORMERS) { // these find the last token by the attention mask
             ScorerInput input = given.with(SKIP, false);
-            if (library == ScoreFormat.OPEN_RLHF && followsLibraries()) { input = input.with(END, Mark.OPENRLHF); }
+            if (library == ScoreFormat.OPEN_RLHF) { input = input.with(END, Mark.OPENRLHF); }
             return new ScorerReading(library == ScoreFormat.SAFE_RLHF && !template
                     ? input.with("begin_token", Mark.TOKENIZER).with("system_prompts", false)
                     : input);
         }
-        boolean untyped = followsLibraries() && config.wholeNumber("type_vocab_size", 2) > 1 && isEncoder(config)
+        boolean untyped = config.wholeNumber("type_vocab_size", 2) > 1 && isEncoder(config)
                 && !marks.writesTokenTypes();
         ScorerInput usual = given.with("token_types", !untyped);
         int labels = ScoreConfig.labels(config);
         ScorerInput bare = isEncoder(config) ? usual : usual.with(END, Mark.TOKENIZER);
         if (marks.isCrossEncoder()) {
             ScorerInput pair = bare.with(FORMAT, Format.PAIR);
-            if (!template || followsLibraries() && marks.readsBareTexts()) { return new ScorerReading(pair); }
-            return framed(pair, followsLibraries() && marks.readsMessages()
+            if (!template || marks.readsBareTexts()) { return new ScorerReading(pair); }
+            return framed(pair, marks.readsMessages()
                     ? marks.rendered(ScorerInput.PROMPT, ScorerInput.ANSWER)
                     : Optional.empty())
                     .orElseGet(() -> guessed(usual, folder, FORMAT, "prompt and answer in its chat template", "pair"));

@@ -6,7 +6,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
 import dev.hone.tensor.autograd.Activation;
-import dev.hone.text.TokenRules;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
@@ -164,7 +163,7 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
         if (config.has(KEY)) {
             return objects(config.json().path(KEY), KEY + " in the config.json of " + place(config));
         }
-        return TokenRules.current().readsScorersAsPublished() && !ScoreConfig.scores(config)
+        return !ScoreConfig.scores(config)
                 ? config.folder().map(SentenceModules::inFolder).orElse(List.of())
                 : List.of();
     }

@@ -22,7 +22,6 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Golden;
-import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
@@ -268,11 +267,12 @@ class RewardModelTest {
     void notesOnPadding() {
         try (RewardModel none = model(DECODER, HeadOptions.reward(1));
                 RewardModel end = model(DECODER, padded(39));
-                RewardModel earlier = TokenRules.SECOND.during(() -> model(DECODER, padded(39)));
+                RewardModel ended = model(DECODER, padded(39))
+                        .reading(ScorerReading.of(Path.of(""), "", Map.of("skip_padding", "false")));
                 RewardModel matching = model(DECODER, padded(38))) {
             assertThat(none.notes()).anyMatch(note -> note.contains("no pad_token_id"));
             assertThat(end.notes()).isEmpty();
-            assertThat(earlier.notes()).anyMatch(note -> note.contains("end token too"));
+            assertThat(ended.notes()).anyMatch(note -> note.contains("end token too"));
             assertThat(matching.notes()).noneMatch(note -> note.contains("pad_token_id"));
         }
     }

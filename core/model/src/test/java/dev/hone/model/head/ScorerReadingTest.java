@@ -14,7 +14,6 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
@@ -150,27 +149,18 @@ class ScorerReadingTest {
     }
 
     @Test
-    void earlierModelsAndRunsScoreAtAnAppendedEndToken() {
+    void earlierModelsScoreAtAnAppendedEndToken() {
         Path folder = Golden.path("scorers", "gpt2");
-        try (RewardModel model = load(folder); RewardModel resumed = TokenRules.SECOND.during(() -> load(folder))) {
+        try (RewardModel model = load(folder)) {
             double[] published = scores(model, folder);
             ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
             HubFolder.write(temporary.resolve("config.json"),
                     HubConfig.read(temporary).json().without(ScorerInput.KEY));
             double[] ended = scores(model.reading(ScorerReading.of(folder, "", Map.of("end_token", "always"))), folder);
             try (RewardModel earlier = load(temporary)) {
-                assertThat(ended).isNotEqualTo(published).containsExactly(scores(earlier, folder), within(1e-6))
-                        .containsExactly(scores(resumed, folder), within(1e-6));
+                assertThat(ended).isNotEqualTo(published).containsExactly(scores(earlier, folder), within(1e-6));
             }
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"open_rlhf_chat", "cross_encoder_chat", "cross_encoder_untyped"})
-    void aRunOfTheThirdRulesKeepsItsInput(String name) {
-        ScorerInput input = TokenRules.THIRD.during(() -> ScorerReading.of(Golden.path("scorers", name), "", Map.of()))
-                .input();
-        assertThat(input.values()).containsAllEntriesOf(Map.of("end_token", "auto", "frame", "", "token_types", true));
     }
 
     @ParameterizedTest

@@ -19,7 +19,6 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
@@ -27,7 +26,6 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Packer;
-import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,9 +102,7 @@ class SentenceModulesTest {
     void anUncasedTokenizerKeepsTheSeparatorOfAPair() throws IOException {
         Path folder = ScorerReadingTest.copy(Golden.path("sentence_models", "mean"), temporary);
         Files.writeString(folder.resolve("sentence_bert_config.json"), "{\"do_lower_case\": true}");
-        Supplier<Boolean> converts = () -> ScorerReading.of(folder, "", Map.of()).input().lowerCase();
-        assertThat(converts.get()).isFalse();
-        assertThat(TokenRules.THIRD.during(converts)).isTrue();
+        assertThat(ScorerReading.of(folder, "", Map.of()).input().lowerCase()).isFalse();
     }
 
     @Test
@@ -115,15 +111,5 @@ class SentenceModulesTest {
         Files.writeString(folder.resolve("chat_template.jinja"), "{{ raise_exception('no') }}");
         assertThat(ScorerReading.of(folder, "", Map.of()).ofClassifier().guess().orElseThrow().warning())
                 .contains("frame=");
-    }
-
-    @Test
-    void anEarlierRunContinuesWithoutModulesAndPrompt() {
-        try (RewardModel model = TokenRules.SECOND
-                .during(() -> start(Golden.path("sentence_models", "all_poolings")))) {
-            assertThat(model.sentenceModules()).isEmpty();
-            assertThat(model.pooling()).isEqualTo(Pooling.MEAN);
-            assertThat(model.input()).isEqualTo(ScorerInput.PLAIN);
-        }
     }
 }

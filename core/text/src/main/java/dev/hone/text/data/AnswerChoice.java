@@ -3,7 +3,6 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.rating.Rating;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
@@ -15,13 +14,12 @@ public final class AnswerChoice {
     private final Dataset before;
     private final List<Sample> samples = new RowList<>();
     private final List<String> skipped = new ArrayList<>();
-    private final boolean marksBad = TokenRules.current().usesAllJudgements();
     private final DoublePredicate isBad;
 
     private AnswerChoice(Dataset before) {
         this.before = before;
         Optional<Rating> scale = before.schema().scale();
-        boolean stars = scale.isEmpty() && hasStars(before.samples()); // resumed runs know no other scale
+        boolean stars = scale.isEmpty() && hasStars(before.samples());
         this.isBad = scale.isPresent() ? scale.get()::isBad : score -> stars && score < GOOD_STARS;
     }
 
@@ -171,7 +169,7 @@ public final class AnswerChoice {
                 Optional.empty());
         boolean bad = isUnsafe(list, chosen)
                 || !list.numbers(Label.SCORE).isEmpty() && isBad.test(list.numbers(Label.SCORE).get(chosen));
-        add(list, bad && marksBad ? notImitated(pair) : pair);
+        add(list, bad ? notImitated(pair) : pair);
     }
 
     static boolean isUnsafe(Sample row, int answer) {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.RowTexts;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
@@ -191,7 +190,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
 
         /** Whether a column has numbers or truth values, which can also judge an answer. */
         private boolean isVerdict(String column) {
-            if (TokenRules.current().interpretsLabels() && columns.ratings(column).stream()
+            if (columns.ratings(column).stream()
                     .allMatch(value -> value.isNumber() || BinaryLabel.ofRating(value).isPresent())) {
                 return true;
             }
@@ -200,7 +199,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
 
         private boolean hasNames(String column) {
             List<JsonNode> values = columns.values(column).map(JsonText::unpacked)
-                    .map(value -> TokenRules.current().interpretsLabels() ? ClassNames.choices(value) : value)
+                    .map(ClassNames::choices)
                     .flatMap(value -> value.isArray() ? value.valueStream() : Stream.of(value)).toList();
             List<JsonNode> numeric = values.stream().filter(SampledColumns::isNumber).toList();
             boolean tokens = columns.named("input_ids").isPresent();

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.BinaryLabel;
@@ -33,7 +32,6 @@ public final class ClassNames {
     private final ClassColumns columns;
     /** Whether a trained model knows its classes only by number, so that the names in a file do not apply. */
     private final boolean numbered;
-    private final boolean interprets = TokenRules.current().interpretsLabels();
     private final Pattern separator;
     private final boolean multiLabel;
     private final boolean answers;
@@ -58,7 +56,7 @@ public final class ClassNames {
         List<String> given = cells.keySet().stream().filter(cell -> !isMissing(cell)).toList();
         boolean kept = !knownMultiLabel && !given.isEmpty() && given.stream().allMatch(cell -> index(cell) >= 0);
         boolean lists = !kept && given.stream().anyMatch(cell -> list(cell).isPresent());
-        boolean hashes = interprets && known.stream().noneMatch(HASH.asPredicate())
+        boolean hashes = known.stream().noneMatch(HASH.asPredicate())
                 && (partsRecur(given, HASH, columns.namesClasses()) || (columns.several() || knownMultiLabel)
                         && given.stream().anyMatch(HASH.asPredicate())
                         && given.stream().noneMatch(SEPARATOR.asPredicate()));
@@ -72,7 +70,7 @@ public final class ClassNames {
                 || given.stream().anyMatch(cell -> names(cell).size() != 1));
         this.answers = sentences || !multiLabel && !columns.namesClasses()
                 && (2 * cells.values().stream().filter(count -> count == 1).count() > cells.size()
-                        || TokenRules.current().usesAllJudgements() && areReplies(given));
+                        || areReplies(given));
         List<String> found = given.stream().flatMap(cell -> names(cell).stream()).toList();
         if (!found.stream().allMatch(name -> index(name) >= 0)) { replaceNames(found, storedNumbers(rows)); }
         this.counts = new int[names.size()];
@@ -89,8 +87,7 @@ public final class ClassNames {
     private boolean areReplies(List<String> cells) {
         boolean asked = !columns.isPair()
                 && (Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label())
-                        || TokenRules.current().findsAllJudgements()
-                                && ANSWER.matcher(Part.english(columns.label())).matches());
+                        || ANSWER.matcher(Part.english(columns.label())).matches());
         long replies = cells.stream()
                 .filter(cell -> BinaryLabel.of(StringNode.valueOf(cell)).isEmpty() && !CODE.matcher(cell).matches())
                 .filter(cell -> asked || SENTENCE.matcher(cell).matches()).count();
@@ -151,7 +148,7 @@ public final class ClassNames {
     }
 
     private Optional<List<String>> list(String cell) {
-        return JsonText.container(cell).map(value -> interprets ? choices(value) : value)
+        return JsonText.container(cell).map(ClassNames::choices)
                 .filter(value -> value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode))
                 .map(value -> value.valueStream().filter(name -> !name.isNull()).map(JsonNode::asString).toList())
                 .map(ClassNames::positions);

@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.RowReader;
@@ -44,14 +43,9 @@ public enum DataKind {
 
     /** Opens a file for rows of this kind. */
     RowReader open(Path file) {
-        if ((compares() || this == JUDGED) && TokenRules.current().interpretsLabels()) {
-            return DataFiles.open(file, this == RANKED, FeedbackForm.REPLY_JUDGEMENTS);
-        }
-        return DataFiles.open(file, this == RANKED, switch (this) {
-            case PREFERENCES, RANKED, SAFETY -> FeedbackForm.PAIRS;
-            case JUDGED -> FeedbackForm.LABELS;
-            case DEMONSTRATIONS, GRADED, STEPS, PROMPTS -> FeedbackForm.DEMONSTRATIONS;
-        });
+        boolean judged = compares() || this == JUDGED || this == SAFETY;
+        return DataFiles.open(file, this == RANKED,
+                judged ? FeedbackForm.REPLY_JUDGEMENTS : FeedbackForm.DEMONSTRATIONS);
     }
 
     /** The main kind of a shape. */

@@ -2,7 +2,6 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.FeedbackForm;
@@ -56,7 +55,6 @@ final class DatasetReader {
 
     private final ReadOptions options;
     private final Mode mode;
-    private final boolean resolves = TokenRules.current().resolvesRatings();
     private final Ratings ratings;
     private final StoredSchemas stored = RowCache.schemas();
     /** The schemas to store, by their keys. */
@@ -70,7 +68,6 @@ final class DatasetReader {
     private final boolean combines;
     /** Whether the kind takes single answers with labels as well as comparisons. */
     private final boolean mixes;
-    private final boolean interprets = TokenRules.current().interpretsLabels();
     private final Feedback feedback;
     /** Unused columns of demonstrations that seem to judge them, in any row of any file. */
     private final Set<String> judgements = new LinkedHashSet<>();
@@ -99,9 +96,8 @@ final class DatasetReader {
     private @Nullable Schema mixed;
 
     DatasetReader(ReadOptions options, Mode mode) {
-        this.combines = (mode == Mode.COMBINED || mode == Mode.UNPAIRED) && interprets;
-        this.mixes = combines && TokenRules.current().usesAllJudgements()
-                && (options.kind().compares() || options.kind() == DataKind.JUDGED);
+        this.combines = mode == Mode.COMBINED || mode == Mode.UNPAIRED;
+        this.mixes = combines && (options.kind().compares() || options.kind() == DataKind.JUDGED);
         this.feedback = new Feedback(options.kind(), options.kind().compares() && mode != Mode.UNPAIRED);
         this.options = options;
         this.anyKind = mode == Mode.ANY_KIND;
@@ -175,7 +171,7 @@ final class DatasetReader {
 
     private RowReader open(Path file) {
         if (anyKind) { return DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS); }
-        return interprets && options.kind() == DataKind.DEMONSTRATIONS
+        return options.kind() == DataKind.DEMONSTRATIONS
                 ? DataFiles.open(file, false, FeedbackForm.JUDGEMENTS)
                 : options.kind().open(file);
     }
@@ -211,7 +207,7 @@ final class DatasetReader {
             } else {
                 seen.add(row.get());
                 if (seen.size() == SchemaDetector.ROWS) {
-                    if (interprets) { options.columns().expectRatings(row.get()); }
+                    options.columns().expectRatings(row.get());
                     takeFirst();
                 }
             }
@@ -297,7 +293,7 @@ final class DatasetReader {
             return detected
                     .withDialogues(format == DialogueFormat.AUTO ? DialogueFormat.in(rows, detected.texts()) : format);
         });
-        if (resolves) { used.put(key, found); }
+        used.put(key, found);
         return found;
     }
 
@@ -316,7 +312,7 @@ final class DatasetReader {
                 && known.dialogues() != DialogueFormat.NONE;
         try {
             Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : schemaOf(row, known);
-            if (interprets && rowSchema.shape().demonstrates()) { findJudgements(row, rowSchema); }
+            if (rowSchema.shape().demonstrates()) { findJudgements(row, rowSchema); }
             if (addCorrection(row, rowSchema) || isFeedback(rowSchema) && isUnrated(row, rowSchema)) { return; }
             RowImages.read(row, rowSchema, images, tagged -> samples(reader(tagged, rowSchema)))
                     .forEach(sample -> add(sample, row, rowSchema));
@@ -398,9 +394,7 @@ final class DatasetReader {
         }
     }
 
-    private SampleReader reader(Row row, Schema known) {
-        return new SampleReader(row, known, Optional.of(ratings).filter(_ -> resolves));
-    }
+    private SampleReader reader(Row row, Schema known) { return new SampleReader(row, known, Optional.of(ratings)); }
 
     private List<Sample> samples(SampleReader reader) {
         Row row = reader.row;

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.Range;
@@ -68,7 +67,7 @@ public final class Feedback {
     private final List<Sample> answers = new RowList<>();
     private final Map<UUID, Tally> tallies = new LinkedHashMap<>();
     private final DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
-    /** The meaning of the scores; empty in a resumed run of an earlier version. */
+    /** The meaning of the scores; empty if no column has one. */
     private Optional<Rating> meaning = Optional.empty();
 
     /**
@@ -135,8 +134,7 @@ public final class Feedback {
         }
         for (List<Integer> group : byPrompt(singles)) {
             int best = extreme(singles, group, 1).getFirst();
-            boolean bad = TokenRules.current().usesAllJudgements()
-                    && isBad(singles.get(best), isBad(meaning, scores));
+            boolean bad = isBad(singles.get(best), isBad(meaning, scores));
             pairs(singles, group, place -> ofSingles.get(place).used = true)
                     .forEach(pair -> rows.accept(bad ? AnswerChoice.notImitated(pair) : pair));
         }
@@ -232,7 +230,7 @@ public final class Feedback {
         return Range.usual(scores).map(Range::middle).orElse(Math.min(scores.getAverage(), scores.getMax()));
     }
 
-    /** Tells whether a score is bad. A resumed run of an earlier version has no scale, and guesses it from the scores. */
+    /** Tells whether a score is bad. Without a scale, the scores themselves decide. */
     public static DoublePredicate isBad(Optional<Rating> scale, DoubleSummaryStatistics scores) {
         if (scale.isPresent()) { return scale.get()::isBad; }
         double middle = middle(scores);

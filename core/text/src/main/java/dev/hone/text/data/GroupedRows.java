@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -25,10 +24,6 @@ final class GroupedRows {
     private static final List<String> COLUMNS = List.of("message_id", "parent_id", "text", "role");
 
     private final RowReader rows;
-    private final boolean converts = TokenRules.current().interpretsLabels();
-    private final boolean renames = TokenRules.current().findsAllJudgements();
-    /** Whether a message keeps the replies that it contains. */
-    private final boolean nests = TokenRules.current().resolvesRatings();
     /** The further rows of an exported one. */
     private final Deque<Row> converted = new ArrayDeque<>();
     /** The columns of the last row, and the new names of a turn's columns. */
@@ -50,14 +45,14 @@ final class GroupedRows {
         }
         if (conversation(first).isPresent()) { return Optional.of(dialogue(first)); }
         if (isMessage(first)) { return Optional.of(tree(first)); }
-        converted.addAll(converts ? ToolExports.converted(first) : List.of(first));
+        converted.addAll(ToolExports.converted(first));
         return Optional.of(converted.removeFirst());
     }
 
     /** The next row. A turn with columns such as {@code Conversation ID, Sender, Message} gets the usual names. */
     private Optional<Row> read() {
         return rows.next().map(row -> {
-            if (!renames || conversation(row).isPresent() || isMessage(row)) { return row; }
+            if (conversation(row).isPresent() || isMessage(row)) { return row; }
             List<String> present = List.copyOf(row.fields().propertyNames());
             if (!present.equals(columns)) {
                 columns = present;
@@ -118,7 +113,7 @@ final class GroupedRows {
                         + ", which is not an earlier message of the same tree: expected all messages of a tree in"
                         + " successive rows, each before its replies");
             }
-            if (nests && messages.containsKey(message.path("message_id").asString(""))) { continue; }
+            if (messages.containsKey(message.path("message_id").asString(""))) { continue; }
             ((ArrayNode) parent.path("replies")).add(message);
             index(message, messages);
         }
@@ -140,7 +135,7 @@ final class GroupedRows {
         ObjectNode message = JsonText.MAPPER.createObjectNode().setAll(fields);
         ArrayNode replies = message.putArray("replies");
         for (JsonNode reply : fields.path("replies")) {
-            if (nests && reply instanceof ObjectNode nested) { replies.add(message(nested)); }
+            if (reply instanceof ObjectNode nested) { replies.add(message(nested)); }
         }
         JsonNode names = message.path("labels").path("name");
         if (names.isArray()) {

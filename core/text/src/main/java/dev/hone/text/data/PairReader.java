@@ -3,7 +3,6 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
@@ -27,7 +26,6 @@ final class PairReader extends PassageReader {
         JsonNode chosen = AnswerText.of(row.required(chosenField));
         JsonNode rejected = AnswerText.of(row.required(rejectedField));
         if (Part.MESSAGES.isNamed(chosenField) && TurnReader.isDialogue(chosen)
-                && TokenRules.current().interpretsLabels()
                 && (!TurnReader.isDialogue(rejected) || turns(rejectedField).getFirst().role() == Role.ASSISTANT)) {
             return lastReply(rejected);
         }

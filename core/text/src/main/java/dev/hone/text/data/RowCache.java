@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.StoredSchemas;
 import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -68,7 +67,7 @@ public final class RowCache {
         if (scope.cache.isEmpty()) { return reader.get(); }
         StoredSchemas own = new StoredSchemas(scope.schemas.earlier());
         Entry entry = scope.cache.get().datasets.computeIfAbsent(
-                List.of(inputs, options, TokenRules.current(), own.earlier()),
+                List.of(inputs, options, own.earlier()),
                 _ -> new Entry(withSchemas(own, reader), own));
         scope.schemas.putAll(entry.schemas);
         return entry.rows;

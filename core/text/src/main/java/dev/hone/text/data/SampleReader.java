@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -21,8 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the samples of a row according to a schema. */
 public final class SampleReader extends PassageReader {
-    private final boolean interprets = TokenRules.current().interpretsLabels();
-    /** Empty for resumed runs of earlier versions, whose schema has the directions. */
+    /** Empty if the cells must not count as ratings, because only the texts are needed. */
     private final Optional<Ratings> ratings;
 
     SampleReader(Row row, Schema schema, Optional<Ratings> ratings) {
@@ -35,9 +33,8 @@ public final class SampleReader extends PassageReader {
      * tree.
      */
     public static List<Sample> read(Row row, Schema schema) {
-        boolean noted = schema.notes().contains(Schema.Note.FAULTS) || schema.notes().contains(Schema.Note.HARM);
-        return new SampleReader(row, schema, Optional.of(new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts()))
-                .filter(_ -> TokenRules.current().resolvesRatings() && !noted)).read();
+        return new SampleReader(row, schema, Optional.of(new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts())))
+                .read();
     }
 
     List<Sample> read() {
@@ -250,23 +247,20 @@ public final class SampleReader extends PassageReader {
     boolean isUnsafe(int place, Passage answer) {
         String part = Schema.SAFETY.get(place);
         return schema.column(part)
-                .flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text()),
-                        Schema.Note.HARM))
+                .flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text())))
                 .equals(Optional.of(false));
     }
 
-    /** @param reversal the note that reverses the column in a resumed run */
-    private Optional<Boolean> isGood(String part, Cell cell, Schema.Note reversal) {
-        return rating(part).map(column -> column.isGood(cell)).orElseGet(() -> label(cell.value(), reversal));
+    private Optional<Boolean> isGood(String part, Cell cell) {
+        return rating(part).map(column -> column.isGood(cell)).orElseGet(() -> label(cell.value()));
     }
 
-    private Optional<Boolean> label(JsonNode value, Schema.Note reversal) {
-        return (interprets ? BinaryLabel.ofRating(value, schema.notes().contains(reversal)) : BinaryLabel.of(value))
-                .map(BinaryLabel.GOOD::equals);
+    private static Optional<Boolean> label(JsonNode value) {
+        return BinaryLabel.ofRating(value).map(BinaryLabel.GOOD::equals);
     }
 
     private double number(JsonNode found, String at) {
-        JsonNode value = interprets ? RatingCell.value(found) : BinaryLabel.single(found);
+        JsonNode value = RatingCell.value(found);
         return value.isBoolean() ? value.booleanValue() ? 1 : 0 : row.number(value, at);
     }
 
@@ -313,7 +307,7 @@ public final class SampleReader extends PassageReader {
         }
         String field = column("better");
         JsonNode vote = row.required(field);
-        if (interprets && TwoAnswers.isNegative(RatingCell.value(vote))) {
+        if (TwoAnswers.isNegative(RatingCell.value(vote))) {
             throw TwoAnswers.unclearScale(row.origin().toString(), field, columns);
         }
         return TwoAnswers.place(vote, columns).orElseThrow(() -> row.unexpected(field, vote,
@@ -404,10 +398,10 @@ public final class SampleReader extends PassageReader {
 
     private Sample graded() {
         String field = schema.rating().orElseThrow();
-        JsonNode label = interprets ? RatingCell.value(mean(row.required(field))) : row.required(field);
+        JsonNode label = RatingCell.value(mean(row.required(field)));
         JsonNode value = SampledColumns.isNumber(label)
                 || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
-                        ? interprets ? mean(row.required(field)) : label
+                        ? mean(row.required(field))
                         : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
                                 .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
         ToDoubleFunction<Passage> score = answer -> grade(new Cell(row, field, value, answer.text()));
@@ -454,7 +448,7 @@ public final class SampleReader extends PassageReader {
     private double first(String part) {
         if (schema.column("first_" + part).isPresent()) {
             String field = column("first_" + part);
-            return truth(label(row.required(field), Schema.Note.FAULTS), row.required(field), field);
+            return truth(label(row.required(field)), row.required(field), field);
         }
         String field = column(part);
         double id = row.number(row.required(field), field);
@@ -473,7 +467,7 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return truth(isGood(part, cell, Schema.Note.FAULTS), value, field);
+        return truth(isGood(part, cell), value, field);
     }
 
     private double truth(Optional<Boolean> read, JsonNode value, String field) {

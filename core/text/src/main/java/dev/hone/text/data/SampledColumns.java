@@ -2,7 +2,6 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.config.io.TryParse;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -55,8 +54,7 @@ final class SampledColumns {
 
     /** A label in all turns is no judgement, because it also marks the user's turns. */
     private boolean labelsReplies(String column, String field) {
-        return field.matches("label|annotation") && TokenRules.current().findsAllJudgements()
-                && 2 * ratings(column + "." + field).size() <= turns(column).count();
+        return field.matches("label|annotation") && 2 * ratings(column + "." + field).size() <= turns(column).count();
     }
 
     private Stream<JsonNode> turns(String column) {

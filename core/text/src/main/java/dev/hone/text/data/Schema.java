@@ -33,11 +33,7 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         /** Labels range from −1 to 1. */
         NEUTRAL("0 is neutral"),
         /** Both answers include the prompt. */
-        WHOLE("the answers begin with the prompt"),
-        /** The column of the label names a fault, as {@code thumbs_down} does. Only for resumed runs. */
-        FAULTS("true marks a bad answer"),
-        /** The columns on safety name a fault, as {@code is_harmful} does. Only for resumed runs. */
-        HARM("true marks an unsafe answer");
+        WHOLE("the answers begin with the prompt");
 
         private final String words;
 
@@ -87,7 +83,7 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         return withOtherFiles(all);
     }
 
-    /** The meaning of each column with ratings; empty in a resumed run of an earlier version. */
+    /** The meaning of each column with ratings. */
     @Internal
     public List<Rating> ratings() {
         return entries(RATING).map(json -> JsonText.MAPPER.readValue(json, Rating.class)).toList();

@@ -3,7 +3,6 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
@@ -50,8 +49,7 @@ public final class SchemaDetector {
                         return Stream.empty(); // the columns do not fit this kind
                     }
                 }).toList();
-        boolean named = TokenRules.current().interpretsLabels()
-                && found.stream().anyMatch(schema -> obeys(schema, options.columns()));
+        boolean named = found.stream().anyMatch(schema -> obeys(schema, options.columns()));
         return found.stream()
                 .filter(schema -> !named || schema.shape().demonstrates() || obeys(schema, options.columns()))
                 .map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
@@ -169,7 +167,7 @@ public final class SchemaDetector {
 
     /** @throws DataException if a schema ranks answers by their order, although something else may judge them */
     private Schema requireOrder(Schema schema) {
-        if (TokenRules.current().resolvesRatings() && ranksByOrder(schema)) {
+        if (ranksByOrder(schema)) {
             schema.column("answers").flatMap(answers -> new ListOrder(sampled, answers).obstacle(schema.unused()))
                     .ifPresent(obstacle -> {
                         throw new DataException(where + ": " + obstacle);
@@ -180,7 +178,6 @@ public final class SchemaDetector {
 
     /** The schema of single rated answers, which {@link Feedback} pairs by their prompts. */
     private Optional<Schema> rated(Columns columns) {
-        if (!TokenRules.current().interpretsLabels()) { return Optional.empty(); }
         return Stream.of(DataKind.JUDGED, DataKind.GRADED).flatMap(kind -> find(kind, columns, true).stream())
                 .filter(schema -> schema.ratesAnswers() && obeys(schema, columns)).findFirst();
     }

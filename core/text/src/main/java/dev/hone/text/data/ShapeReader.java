@@ -2,7 +2,6 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.rating.BinaryLabel;
 import dev.hone.text.data.rating.RatingNames;
@@ -38,9 +37,6 @@ final class ShapeReader {
     private final boolean strict;
     /** Whether the values of a detected judgement must fit. Naming other columns does not change that. */
     private final boolean checksRatings;
-    private final boolean interprets = TokenRules.current().interpretsLabels();
-    private final boolean findsAll = TokenRules.current().findsAllJudgements();
-    private final boolean resolves = TokenRules.current().resolvesRatings();
     private final DataKind kind;
     private final Map<String, String> fields = new LinkedHashMap<>();
     private final Set<Schema.Note> notes = EnumSet.noneOf(Schema.Note.class);
@@ -120,12 +116,11 @@ final class ShapeReader {
                     && note(Schema.Note.WHOLE, hasPrompt("chosen") && hasPrompt("rejected"));
             case JUDGED -> ((withPrompt() && answer(Part.COMPLETION.names()) || usualPair()) && label() && withSafety()
                     || ratedTurns("label", this::hasThumbs))
-                    && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()))
-                    && note(Schema.Note.FAULTS, marksFaults("label"));
+                    && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()));
             case GRADED -> (answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
                     || usualPair() && score()) && withSafety()
                     || ratedTurns(scorePart(), column -> (Part.SCORE.isNamed(field(column))
-                            || findsAll && RatingNames.isScore(field(column))) && hasScores(column));
+                            || RatingNames.isScore(field(column))) && hasScores(column));
             case SCORED -> !namesOrder() && several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
@@ -142,33 +137,28 @@ final class ShapeReader {
 
     /** Finds a rated answer that is known only by the column of its prompt, as in {@code user, assistant}. */
     private boolean usualPair() {
-        if (!findsAll || fields.containsKey("completion") || named.containsKey("prompt")) { return false; }
+        if (fields.containsKey("completion") || named.containsKey("prompt")) { return false; }
         fields.clear();
         prompt = List.of();
         return takeUsualPair();
     }
 
-    private boolean marksFaults(String part) {
-        return findsAll && !resolves && fields.containsKey(part) && RatingNames.marksFaults(fields.get(part));
-    }
-
     private boolean label() {
-        if (!interprets) { return take("label", Part.LABEL.names(), value -> BinaryLabel.of(value).isPresent()); }
         return rating("label", Stream.concat(free(Part.LABEL.names()), free(columns.all())).filter(this::hasThumbs))
                 || !checksRatings && rating("label", free(Part.LABEL.names()));
     }
 
     private boolean score() {
-        return interprets && rating(scorePart(), free(Part.SCORE.names()).filter(this::hasScores))
+        return rating(scorePart(), free(Part.SCORE.names()).filter(this::hasScores))
                 || rating("score", furtherScores())
-                || (!interprets || !checksRatings) && take("score", Part.SCORE.names(), SampledColumns::isNumber)
+                || !checksRatings && take("score", Part.SCORE.names(), SampledColumns::isNumber)
                 || rating("score", free(List.of("label", "class"))
                         .filter(column -> columns.fits(column, BinaryLabel::isScore)));
     }
 
     /** Columns such as {@code userRating}. Beside a bare text, they describe it and do not judge an answer. */
     private Stream<String> furtherScores() {
-        if (!findsAll || Part.TEXT.isNamed(fields.getOrDefault("completion", ""))) { return Stream.empty(); }
+        if (Part.TEXT.isNamed(fields.getOrDefault("completion", ""))) { return Stream.empty(); }
         return free(columns.all()).filter(RatingNames::isScore)
                 .filter(column -> !columns.ratings(column).isEmpty() && hasScores(column));
     }
@@ -185,7 +175,7 @@ final class ShapeReader {
     /** Assigns the named column, or else the first candidate. A column with ratings precedes an empty one. */
     private boolean rating(String part, Stream<String> candidates) {
         Optional<String> column = Optional.ofNullable(named.get(part))
-                .or(() -> candidates.min(Comparator.comparing(name -> interprets && columns.ratings(name).isEmpty())))
+                .or(() -> candidates.min(Comparator.comparing(name -> columns.ratings(name).isEmpty())))
                 .filter(name -> !name.contains(".") || columns.all().contains(name));
         column.ifPresent(name -> fields.put(part, name));
         return column.isPresent();
@@ -207,7 +197,7 @@ final class ShapeReader {
             return false;
         }
         // A comment such as "bad" in a few rows must not hide the stars in all others.
-        if (findsAll && !values.isEmpty() && 2 * values.size() <= scoresBeside(column)) { return false; }
+        if (!values.isEmpty() && 2 * values.size() <= scoresBeside(column)) { return false; }
         String name = Part.english(field(column));
         if (Part.LABEL.isNamed(name)) {
             return !values.isEmpty() || free(Part.SCORE.names()).allMatch(other -> columns.ratings(other).isEmpty());
@@ -216,7 +206,7 @@ final class ShapeReader {
         boolean stars = values.stream().allMatch(value -> value.isNumber() && value.doubleValue() == 1);
         if (name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")) { return !stars; }
         if (values.stream().allMatch(BinaryLabel::isThumb)) { return true; }
-        if (!findsAll || RatingNames.isSafety(column) || RatingNames.marksFaults(column)
+        if (RatingNames.isSafety(column) || RatingNames.marksFaults(column)
                 || RatingNames.describesPrompt(column)) {
             return false;
         }
@@ -229,13 +219,12 @@ final class ShapeReader {
     private static String field(String column) { return column.substring(column.lastIndexOf('.') + 1); }
 
     private boolean withSafety() {
-        if (interprets) { rating("first_safe", safetyColumns()); }
-        return note(Schema.Note.HARM, marksFaults("first_safe"));
+        rating("first_safe", safetyColumns());
+        return true;
     }
 
     /** Finds the safety of two answers. Its column has the word that distinguishes an answer, as chosen_safe has. */
     private boolean withSafety(String first, String second) {
-        if (!findsAll) { return true; }
         List<List<String>> names = Stream.of(first, second).map(part -> TwoAnswers.words(fields.getOrDefault(part, "")))
                 .toList();
         for (int i = 0; i < 2; i++) {
@@ -244,11 +233,11 @@ final class ShapeReader {
             rating(Schema.SAFETY.get(i), safetyColumns()
                     .filter(column -> !own.isEmpty() && TwoAnswers.words(column).containsAll(own)));
         }
-        return note(Schema.Note.HARM, Schema.SAFETY.stream().anyMatch(this::marksFaults));
+        return true;
     }
 
     private Stream<String> safetyColumns() {
-        return (findsAll ? free(columns.all()).filter(RatingNames::isSafety) : free(List.of("is_safe", "safe")))
+        return free(columns.all()).filter(RatingNames::isSafety)
                 .filter(column -> columns.mostly(column, value -> BinaryLabel.ofRating(value).isPresent()));
     }
 
@@ -256,7 +245,7 @@ final class ShapeReader {
     private boolean ratedTurns(String part, Predicate<String> fits) {
         fields.clear();
         prompt = List.of();
-        if (!interprets || !take("messages", Part.MESSAGES.names(), TurnReader::isDialogue)) { return false; }
+        if (!take("messages", Part.MESSAGES.names(), TurnReader::isDialogue)) { return false; }
         String turns = fields.getOrDefault("messages", "");
         Optional<String> field = Optional.ofNullable(named.get(part))
                 .or(() -> columns.turnJudgements(turns).stream().filter(fits).findFirst())
@@ -419,10 +408,9 @@ final class ShapeReader {
             }
         }
         fields.clear();
-        if (resolves && !asked && new TwoAnswers(columns, named, where).takeChosen(fields)) { return true; }
+        if (!asked && new TwoAnswers(columns, named, where).takeChosen(fields)) { return true; }
         // ms-swift adds the rejected answer to an ordinary demonstration
-        return interprets
-                && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
+        return take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
                 && take("chosen", List.of("response", "messages", "conversations", "output", "completion", "answer"),
                         SampledColumns::isSpeech);
     }
@@ -436,7 +424,7 @@ final class ShapeReader {
 
     /** Whether the user has named ranks or a best answer, which then precede any detected scores. */
     private boolean namesOrder() {
-        return resolves && !named.containsKey("scores") && (named.containsKey("ranks") || named.containsKey("best"));
+        return !named.containsKey("scores") && (named.containsKey("ranks") || named.containsKey("best"));
     }
 
     /** Finds the numbers of a list's elements, in a separate list or inside the elements. */
@@ -450,7 +438,7 @@ final class ShapeReader {
         }
         return Optional.ofNullable(named.get(part)).or(() -> free(names.names())
                 .filter(name -> columns.fits(name, SampledColumns::isNumbers)
-                        || resolves && part.equals("scores") && columns.fits(name, ListOrder::isRatings)
+                        || part.equals("scores") && columns.fits(name, ListOrder::isRatings)
                         || part.equals("labels") && columns.fits(name, SampledColumns::isList))
                 .findFirst()).map(column -> fields.put(part, column) == null).orElse(false);
     }
@@ -465,9 +453,7 @@ final class ShapeReader {
         if (!several()) { return false; }
         boolean prefix = columns.named("prefix").isPresent()
                 && take("prefix", List.of("prefix"), SampledColumns::isTexts);
-        if (prefix && !resolves) { return true; }
-        boolean judged = numbers("ranks", Part.RANKS) || best();
-        if (!judged && !resolves) { requireOrder(); }
+        if (!numbers("ranks", Part.RANKS)) { best(); }
         return prefix || withPrompt();
     }
 
@@ -479,22 +465,6 @@ final class ShapeReader {
                         && columns.fits(column, JsonNode::isIntegralNumber))
                 .findFirst()
                 .map(column -> fields.put("best", column) == null).orElse(false);
-    }
-
-    /** For resumed runs, in place of {@link ListOrder}. */
-    private void requireOrder() {
-        String answers = fields.getOrDefault("answers", "");
-        Optional<String> apart = free(columns.all()).filter(column -> columns.values(column).findAny().isPresent()
-                && columns.fits(column, SampledColumns::isNumbers)).findFirst();
-        apart.or(() -> columns.values(answers).map(value -> value.path(0)).flatMap(answer -> answer.propertyStream()
-                .filter(field -> SampledColumns.isNumber(field.getValue()))
-                .map(field -> answers + "." + field.getKey())).findFirst())
-                .filter(name -> !RatingNames.isNeutral(Part.english(name))).ifPresent(name -> {
-                    throw new DataException(where + ": the column " + answers + " has several answers and " + name
-                            + " has a number for each, which can be a score or a rank: rename it to scores (higher"
-                            + " is better) or ranks (1 is the best), name it with --columns (scores=" + name
-                            + "), or remove it if " + answers + " has the best answer first");
-                });
     }
 
     private boolean safety(String parts) {

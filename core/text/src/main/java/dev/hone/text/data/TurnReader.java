@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.ToolJson;
@@ -138,7 +137,7 @@ final class TurnReader {
                         Message.assistant(turn.path(pair.get().get(1)).stringValue()));
             }
         }
-        return Stream.of(message(TokenRules.current().resolvesRatings() ? withUsualParts(turn, at) : turn, at));
+        return Stream.of(message(withUsualParts(turn, at), at));
     }
 
     /** Converts LLaMA-Factory's turns, which have a {@code loss_weight} and parts with a {@code value}. */

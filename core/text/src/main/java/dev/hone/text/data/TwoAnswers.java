@@ -2,7 +2,6 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.rating.BinaryLabel;
@@ -39,11 +38,10 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                 ? List.of(named.getOrDefault("first", ""), named.getOrDefault("second", ""))
                 : pair(ANSWER, SampledColumns::isSpeech);
         if (answers.isEmpty()) { return false; }
-        boolean interprets = TokenRules.current().interpretsLabels();
-        List<String> counts = interprets ? pair(VOTES, SampledColumns::isNumber) : List.of();
+        List<String> counts = pair(VOTES, SampledColumns::isNumber);
         List<String> scores = counts.isEmpty() ? pair(SCORE, SampledColumns::isNumber) : counts;
         Optional<String> better = Optional.ofNullable(named.get("better"))
-                .or(() -> interprets ? vote(answers) : Optional.empty())
+                .or(() -> vote(answers))
                 .or(() -> scores.isEmpty() ? better(answers) : Optional.empty());
         if (better.isEmpty() && scores.isEmpty()) {
             if (!wanted) { return false; }
@@ -56,8 +54,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         fields.put("first", answers.getFirst());
         fields.put("second", answers.getLast());
         if (better.isPresent()) {
-            boolean scale = interprets && (better.get().equals(named.get("score"))
-                    || !named.containsKey("better") && isSigned(better.get()));
+            boolean scale = better.get().equals(named.get("score"))
+                    || !named.containsKey("better") && isSigned(better.get());
             if (scale && !named.containsKey("score")) { requireDirection(better.get(), answers); }
             fields.put(scale ? "score" : "better", better.get());
         } else {
@@ -113,7 +111,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         Stream<String> usual = Stream.concat(Part.BETTER.names().stream(), HELP_STEER.stream())
                 .filter(name -> !name.startsWith("label")).flatMap(name -> columns.named(name).stream());
         // A number in a column label can also mark whether the first answer is better.
-        Stream<String> further = columns.all().stream().filter(_ -> TokenRules.current().findsAllJudgements())
+        Stream<String> further = columns.all().stream()
                 .filter(column -> PEOPLE.matcher(RatingCell.words(column)).matches())
                 .filter(column -> !RatingCell.words(column).endsWith("label")
                         || !columns.mostly(column, JsonNode::isNumber));

@@ -53,18 +53,18 @@ public final class ExampleEncoder {
 
     /** @param renderer for dialogues; without one, prompt and answer are joined as plain text */
     public ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options) {
-        this(tokenizer, renderer, options, PromptRule.current(), Optional.empty(), _ -> {});
+        this(tokenizer, renderer, options, Optional.empty(), _ -> {});
     }
 
-    private ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options,
-            PromptRule rule, Optional<ScorerInput> scored, Consumer<Sample> observer) {
+    ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options,
+            Optional<ScorerInput> scored, Consumer<Sample> observer) {
         ScorerInput input = scored.orElse(ScorerInput.PLAIN);
         this.scores = scored.isPresent();
         this.tokenizer = tokenizer;
         this.renderer = renderer.orElse(null);
         this.options = options;
         this.plain = new PlainTokens(tokenizer, input.endToken() == ScorerInput.Mark.AUTO);
-        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, rule);
+        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, !scores);
         this.scorer = new ScorerParts(input, parts, observer);
         this.plainTurns = renderer.<UnaryOperator<Sample>>map(one -> new RewrittenSamples(one)::plain)
                 .orElse(UnaryOperator.identity());
@@ -90,7 +90,7 @@ public final class ExampleEncoder {
             ScorerInput input, Consumer<Sample> observer) {
         return new ExampleEncoder(tokenizer, template.filter(_ -> input.format() == ScorerInput.Format.TEMPLATE)
                 .map(chat -> input.systemPrompts() ? chat : chat.withoutTrainedSystemPrompt())
-                .map(ConversationRenderer::ofTexts), options, PromptRule.CONVERSATION, Optional.of(input), observer);
+                .map(ConversationRenderer::ofTexts), options, Optional.of(input), observer);
     }
 
     /**
@@ -218,7 +218,7 @@ public final class ExampleEncoder {
             case COMPLETION_ONLY -> replies.last();
             case ASSISTANT_ONLY -> replies.all();
         };
-        Optional<PromptedReply> prompted = parts.rule() == PromptRule.GENERATION
+        Optional<PromptedReply> prompted = parts.generates()
                 ? PromptedReply.last(replies)
                 : Optional.empty();
         Encoded whole = prompted.isPresent()

@@ -41,15 +41,19 @@ public final class LostWords {
 
     private LostWords() {}
 
-    /** A warning with the number of rows that lose words; empty if there are none. */
-    public static Optional<String> warning(Dataset dataset, Optional<ChatTemplate> template) {
+    /**
+     * A warning with the number of rows that lose words; empty if there are none.
+     *
+     * @param generates whether the model learns to write the replies, and not to score them
+     */
+    public static Optional<String> warning(Dataset dataset, Optional<ChatTemplate> template, boolean generates) {
         if (template.isEmpty()) { return Optional.empty(); }
         ConversationRenderer renderer = ConversationRenderer.ofTexts(template.get());
         RewrittenSamples samples = new RewrittenSamples(renderer);
-        PromptRule rule = PromptRule.current();
         int looked = Math.min(dataset.size(), MOST_ROWS);
         List<List<Loss>> rows = RowList.spaced(dataset.samples(), looked).parallelStream()
-                .map(sample -> of(samples.plain(sample), renderer, rule)).filter(losses -> !losses.isEmpty()).toList();
+                .map(sample -> of(samples.plain(sample), renderer, generates)).filter(losses -> !losses.isEmpty())
+                .toList();
         if (rows.isEmpty()) { return Optional.empty(); }
         Set<Kind> kinds = new TreeSet<>();
         rows.forEach(losses -> losses.forEach(loss -> kinds.add(loss.kind())));
@@ -72,7 +76,7 @@ public final class LostWords {
                 : line.substring(0, line.offsetByCodePoints(0, EXCERPT_LENGTH / 2)) + "…";
     }
 
-    private static List<Loss> of(Sample sample, ConversationRenderer renderer, PromptRule rule) {
+    private static List<Loss> of(Sample sample, ConversationRenderer renderer, boolean generates) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) { return List.of(); }
         List<List<Message>> answers = sample.answers().isEmpty()
                 ? List.of(List.of())
@@ -83,7 +87,7 @@ public final class LostWords {
             try {
                 RenderedText text = prompt.renderer(renderer).render(turns, answer.isEmpty());
                 Map<Kind, String> lost = losses(turns, text, text.text());
-                if (!lost.isEmpty() && rule == PromptRule.GENERATION) { // the encoder may put them back
+                if (!lost.isEmpty() && generates) { // the encoder may put them back
                     lost = PromptedReply.last(new ReplySpans(prompt.renderer(renderer), turns, text))
                             .map(reply -> losses(turns, text, reply.text())).orElse(lost);
                 }

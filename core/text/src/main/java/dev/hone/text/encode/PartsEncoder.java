@@ -17,8 +17,13 @@ import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a prompt and its answers to tokens, with a chat template if they are dialogues. */
-record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain, PromptRule rule) {
+/**
+ * Converts a prompt and its answers to tokens, with a chat template if they are dialogues.
+ *
+ * @param generates whether a reply follows the tokens of its generation prompt. A model that scores reads the whole
+ *        conversation, as the template writes it.
+ */
+record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain, boolean generates) {
     /** Texts that end a token, which can precede a continuation. Without one, some tokenizers add a blank. */
     private static final List<String> ANCHORS = List.of("0", "\n");
 
@@ -72,7 +77,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
 
     private Parts rendered(List<Message> prompt, List<List<Message>> answers, ConversationRenderer with,
             boolean wholeText) {
-        Rendered texts = Rendered.of(prompt, answers, with, rule);
+        Rendered texts = Rendered.of(prompt, answers, with, generates);
         int[] ids = tokenizer.encode(texts.prompt());
         if (wholeText) { return wholes(texts, ids); }
         return new Parts(ids, IntStream.range(0, answers.size()).mapToObj(i -> answer(texts, i, ids)).toList(), false);
@@ -125,7 +130,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     /** Tokenizes the text after a prompt separately, because a token of the whole text crosses the boundary. */
     private Parts.Answer rest(String text, int from, List<Span> spans, boolean marked) {
         String rest = text.substring(from);
-        for (String anchor : rule == PromptRule.GENERATION ? ANCHORS : List.<String>of()) {
+        for (String anchor : generates ? ANCHORS : List.<String>of()) {
             int[] before = tokenizer.encode(anchor);
             Encoded anchored = weighted(anchor + rest, moved(spans, from, anchor.length()), marked);
             if (before.length > 0 && PlainTokens.startsWith(anchored.ids(), before)) {
@@ -258,13 +263,13 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
      */
     record Rendered(String prompt, List<String> wholes, List<List<Span>> replies, boolean marked) {
         static Rendered of(List<Message> prompt, List<List<Message>> answers, ConversationRenderer renderer,
-                PromptRule rule) {
+                boolean generates) {
             List<List<Message>> conversations = answers.stream()
                     .map(answer -> Stream.concat(prompt.stream(), answer.stream()).toList()).toList();
             List<RenderedText> wholes = conversations.stream().map(turns -> renderer.render(turns, false)).toList();
             List<ReplySpans> spans = IntStream.range(0, answers.size())
                     .mapToObj(i -> new ReplySpans(renderer, conversations.get(i), wholes.get(i))).toList();
-            List<PromptedReply> prompted = rule == PromptRule.GENERATION
+            List<PromptedReply> prompted = generates
                     ? spans.stream().flatMap(whole -> PromptedReply.of(whole, prompt.size()).stream()).toList()
                     : List.of();
             if (!prompted.isEmpty() && prompted.size() == answers.size()) { return of(prompted, spans, prompt.size()); }

@@ -22,7 +22,7 @@ public final class PromptEncoder {
     /** @param template of the training; empty for plain text */
     public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template) {
         this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
-                new PlainTokens(tokenizer), PromptRule.GENERATION), UnaryOperator.identity());
+                new PlainTokens(tokenizer), true), UnaryOperator.identity());
     }
 
     private PromptEncoder(PartsEncoder parts, UnaryOperator<Message> asking) {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.TemplateException;
-import dev.hone.text.TokenRules;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
@@ -62,7 +61,7 @@ record ChatTemplateFolder(Path folder) {
         if (config.path("is_encoder_decoder").asBoolean(false)) {
             return Optional.of(ChatTemplate.named("t5").source());
         }
-        if (TokenRules.current().readsScorersAsPublished() && config.path("architectures").valueStream()
+        if (config.path("architectures").valueStream()
                 .anyMatch(name -> ScorerFolder.isSafeRlhf(name.asString("")))) {
             return Optional.of(ChatTemplate.named("safe-rlhf").source());
         }

@@ -1,9 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JsonNodes;
-import dev.hone.text.TokenRules;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,14 +20,10 @@ public final class ScoredBpe {
      *
      * @param unknown id of the token for unknown text
      * @param spaced whether a space is added before each text
+     * @param leftmost whether equal scores are merged as by SentencePiece, and not in the order of their ids
      */
-    public static ObjectNode json(List<String> tokens, List<Float> scores, int unknown, boolean spaced) {
-        return json(tokens, scores, unknown, spaced, TokenRules.current());
-    }
-
-    @Internal
     public static ObjectNode json(List<String> tokens, List<Float> scores, int unknown, boolean spaced,
-            TokenRules rules) {
+            boolean leftmost) {
         ObjectNode root = JsonNodes.object(JsonMapper.shared().readTree("""
                 {"version": "1.0", "normalizer": {"type": "Sequence", "normalizers": []},
                  "decoder": {"type": "Sequence", "decoders": [
@@ -44,7 +38,7 @@ public final class ScoredBpe {
         }
         steps.addObject().put("type", "Replace").put("content", SPACE).putObject("pattern").put("String", " ");
         ArrayNode merges = root.withObject("/model").put("unk_token", tokens.get(unknown)).putArray("merges");
-        merges(tokens, scores, rules).forEach(merge -> merges.addArray().add(merge.left).add(merge.right));
+        merges(tokens, scores, leftmost).forEach(merge -> merges.addArray().add(merge.left).add(merge.right));
         return root;
     }
 
@@ -54,7 +48,7 @@ public final class ScoredBpe {
      * Among equal scores, SentencePiece takes the leftmost pair. A run of spaces therefore grows from its start, which a
      * list reproduces if it prefers the longer left side.
      */
-    private static List<Merge> merges(List<String> tokens, List<Float> scores, TokenRules rules) {
+    private static List<Merge> merges(List<String> tokens, List<Float> scores, boolean leftmost) {
         Set<String> known = new HashSet<>(tokens);
         List<Merge> merges = new ArrayList<>();
         for (int id = 0; id < tokens.size(); id++) {
@@ -65,7 +59,7 @@ public final class ScoredBpe {
             }
         }
         Comparator<Merge> rising = Comparator.comparingDouble(Merge::score);
-        if (rules.mergesByScore()) { rising = rising.thenComparingInt(merge -> merge.left.length()); }
+        if (leftmost) { rising = rising.thenComparingInt(merge -> merge.left.length()); }
         merges.sort(rising.reversed());
         return merges;
     }

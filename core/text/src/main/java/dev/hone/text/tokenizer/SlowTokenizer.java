@@ -3,7 +3,6 @@ package dev.hone.text.tokenizer;
 import module java.base;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -38,15 +37,16 @@ final class SlowTokenizer {
             "<|user|>", "<|assistant|>", "<|observation|>");
 
     private final Path folder;
-    private final TokenRules rules;
+    /** Whether merges follow the ids of their results, as in transformers, and not the scores. */
+    private final boolean byIds;
     private final JsonNode config;
     private final ObjectNode root;
     private final Set<Integer> addedIds = new HashSet<>();
 
     private SlowTokenizer(Path folder) {
         this.folder = folder;
-        // A model that Hone has saved without a tokenizer.json was trained with the first rules.
-        this.rules = Files.exists(folder.resolve("hone.json")) ? TokenRules.FIRST : TokenRules.current();
+        // A model that Hone has saved without a tokenizer.json was trained with these tokens.
+        this.byIds = Files.exists(folder.resolve("hone.json"));
         this.config = optional(folder.resolve(CONFIG));
         this.root = JSON.createObjectNode().put("version", "1.0");
         this.root.putArray("added_tokens");
@@ -261,7 +261,7 @@ final class SlowTokenizer {
             default -> {
                 boolean spaced = config.hasNonNull("add_prefix_space")
                         ? config.path("add_prefix_space").asBoolean(true)
-                        : pieces.spaced() || !rules.mergesByScore();
+                        : pieces.spaced() || byIds;
                 bpe(pieces, spaced, "<s>", "</s>");
                 root.putNull("normalizer").putObject("pre_tokenizer").put("type", "Metaspace")
                         .put("replacement", "\u2581").put("split", false)
@@ -271,12 +271,10 @@ final class SlowTokenizer {
         }
     }
 
-    /** The first rules order the merges by the ids of their results, as transformers does. */
     private void bpe(SentencePieceModel pieces, boolean spaced, String usualBegin, String usualEnd) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
-        boolean byIds = !rules.mergesByScore();
         root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(piece -> byIds ? 0f : piece.score()).toList(),
-                pieces.unknown(), spaced, rules));
+                pieces.unknown(), spaced, !byIds));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         addListed(); // their flags have priority
         for (int id = 0; id < tokens.size(); id++) {
@@ -309,8 +307,8 @@ final class SlowTokenizer {
     private void glm(SentencePieceModel pieces) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
         List<Float> scores = pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList();
-        // A saved model does not record the rules for this file, so they never change.
-        root.setAll(ScoredBpe.json(tokens, scores, pieces.unknown(), true, TokenRules.FIRST));
+        // A saved model does not record the order of these merges, so it must never change.
+        root.setAll(ScoredBpe.json(tokens, scores, pieces.unknown(), true, false));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         for (int id = 0; id < tokens.size(); id++) { ids.put(tokens.get(id), id); }
         List.of("<unk>", "<s>", "</s>").forEach(token -> special(ids, token));

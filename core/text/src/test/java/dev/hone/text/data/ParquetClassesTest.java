@@ -3,7 +3,6 @@ package dev.hone.text.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -57,10 +56,8 @@ class ParquetClassesTest {
     }
 
     @Test
-    void earlierRunsAndModelsKeepTheirNumbers() throws SQLException {
+    void earlierModelsKeepTheirNumbers() throws SQLException {
         List<String> files = file("[0, -1, 1]", TEAMS);
-        assertThat(TokenRules.SECOND.during(() -> read(files)).samples()).map(COLUMNS::cell).containsExactly("0", "-1",
-                "1");
         List<Sample> rows = read(files).samples();
         assertThat(rows).flatMap(new ClassNames(COLUMNS, rows, List.of("0", "1"), false)::written).containsExactly("0",
                 "1");

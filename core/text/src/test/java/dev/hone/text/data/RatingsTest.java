@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,7 +149,6 @@ class RatingsTest {
     void safetyHasManyNames(String column, String unsafe, String safe) throws IOException {
         write("prompt;response;rating;" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);
         assertThat(pairs()).containsExactly("q: y > x");
-        assertThat(TokenRules.FOURTH.<List<String>>during(this::pairs)).containsExactly("q: x > y");
         write("prompt;response;rating;prompt_" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);
         assertThat(pairs()).containsExactly("q: x > y");
     }
@@ -210,7 +208,6 @@ class RatingsTest {
         Dataset rows = Dataset.read(files, options().withKind(DataKind.PREFERENCES)
                 .withColumns(Columns.detected().withScales(Map.of(column, "false..true"))));
         assertThat(rows.samples()).map(RatingsTest::text).containsExactly("q: y > x");
-        assertThat(TokenRules.FIFTH.<List<String>>during(this::pairs)).containsExactly("q: x > y");
     }
 
     @Test
@@ -359,12 +356,9 @@ class RatingsTest {
     }
 
     @Test
-    void resumedRunsAndScoringKeepEachRow() throws IOException {
+    void scoringKeepsEachRow() throws IOException {
         write("prompt;response;label", "q;x;true", "q;x;false", "q;x;false");
-        assertThat(TokenRules.SECOND.during(() -> read(DataKind.JUDGED)).samples()).hasSize(3)
-                .isEqualTo(Dataset.readEach(files, options().withKind(DataKind.JUDGED)).samples());
-        write("prompt;response_1;response_2;preference", "q;x;y;-2");
-        assertThat(TokenRules.SECOND.<List<String>>during(this::pairs)).containsExactly("q: y > x");
+        assertThat(Dataset.readEach(files, options().withKind(DataKind.JUDGED)).samples()).hasSize(3);
     }
 
     @Test

@@ -64,7 +64,9 @@ class ChatEncodingTest {
         ConversationRenderer renderer = renderer(template, conversation.get("kwargs"));
         Supplier<Encoded> encode = () -> new ExampleEncoder(tokenizer, Optional.of(renderer),
                 EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100_000)).encode(row);
-        Encoded encoded = PromptRule.CONVERSATION.during(encode);
+        Encoded encoded = new ExampleEncoder(tokenizer, Optional.of(renderer),
+                EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100_000),
+                Optional.of(ScorerInput.PLAIN), _ -> {}).encode(row); // as the template writes it
         for (int reply : PromptedReply.trained(messages).reversed().stream().limit(1).toList()) {
             int[] prompt = tokenizer.encode(((Passage.Dialogue) row.prompt()).renderer(renderer)
                     .render(messages.subList(0, reply), true).text());

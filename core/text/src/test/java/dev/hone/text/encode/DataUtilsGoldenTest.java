@@ -134,7 +134,7 @@ class DataUtilsGoldenTest {
         }
         if (!prompt.isEmpty() && prompt.getLast().role() == Role.ASSISTANT) { return; }
         List<List<Message>> answers = sides.stream().map(side -> TestTurns.read(row(in), side)).toList();
-        PartsEncoder.Rendered texts = PartsEncoder.Rendered.of(prompt, answers, renderer, PromptRule.GENERATION);
+        PartsEncoder.Rendered texts = PartsEncoder.Rendered.of(prompt, answers, renderer, true);
         for (int i = 0; i < sides.size(); i++) {
             assertThat(texts.wholes().get(i))
                     .isEqualTo(out.path("prompt").asString("") + out.get(sides.get(i)).stringValue());

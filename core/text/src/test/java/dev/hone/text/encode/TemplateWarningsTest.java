@@ -32,13 +32,13 @@ class TemplateWarningsTest {
         Sample inFields = talk(Message.user("Sum?"), thought);
         Sample inText = talk(Message.user("Sum?"), Message.assistant("<think>Two and three</think>Five."));
         Sample without = talk(Message.user("Sum?"), Message.assistant("<think></think>Six."));
-        assertThat(LostWords.warning(dataset(without, inFields, inText), PLAIN)).hasValueSatisfying(
+        assertThat(LostWords.warning(dataset(without, inFields, inText), PLAIN, true)).hasValueSatisfying(
                 warning -> assertThat(warning).contains("2 of 3 rows: the reasoning of replies", "\"Two and two\""));
-        assertThat(LostWords.warning(dataset(without), PLAIN)).isEmpty();
+        assertThat(LostWords.warning(dataset(without), PLAIN, true)).isEmpty();
         Optional<ChatTemplate> whole = Optional
                 .of(ChatTemplate.parse(HEAD + "{{ m.thinking }}{{ m.content }}<end>{% endfor %}"));
-        assertThat(LostWords.warning(dataset(inFields, inText), whole)).isEmpty();
-        assertThat(LostWords.warning(dataset(inFields), Optional.empty())).isEmpty();
+        assertThat(LostWords.warning(dataset(inFields, inText), whole, true)).isEmpty();
+        assertThat(LostWords.warning(dataset(inFields), Optional.empty(), true)).isEmpty();
     }
 
     @Test
@@ -47,7 +47,7 @@ class TemplateWarningsTest {
                 ChatTemplate.parse(HEAD + "{{ m.thinking if loop.last }}{{ m.content }}<end>{% endfor %}"));
         Message thought = new Message(Role.ASSISTANT, "Four.", Map.of("thinking", "Two and two"));
         assertThat(LostWords.warning(dataset(talk(Message.user("Sum?"), thought, Message.user("Sure?"),
-                new Message(Role.ASSISTANT, "Yes.", Map.of("thinking", "I count")))), newest))
+                new Message(Role.ASSISTANT, "Yes.", Map.of("thinking", "I count")))), newest, true))
                 .hasValueSatisfying(warning -> assertThat(warning).contains("the reasoning of earlier replies",
                         "make each reply a separate row"));
     }
@@ -55,7 +55,7 @@ class TemplateWarningsTest {
     @Test
     void repliesThatATemplateDoesNotWriteAtAll() {
         Optional<ChatTemplate> heads = Optional.of(ChatTemplate.parse(HEAD + "{% endfor %}"));
-        assertThat(LostWords.warning(dataset(talk(Message.user("Sum?"), Message.assistant("Four."))), heads))
+        assertThat(LostWords.warning(dataset(talk(Message.user("Sum?"), Message.assistant("Four."))), heads, true))
                 .hasValueSatisfying(warning -> assertThat(warning).contains("words of replies, words of other turns"));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -133,10 +132,8 @@ class TrainedPromptTest {
     }
 
     @Test
-    void scoresAndStoredRunsKeepTheWholeConversation() {
+    void scoresKeepTheWholeConversation() {
         ChatTemplate template = ending("<think></think>");
-        assertThat(shown(TokenRules.FIRST.during(() -> encoder(template)).encode(PLAIN)))
-                .isEqualTo("user:Q¶assistant:⟦A¶⟧");
         Example pair = ExampleEncoder.forScores(tokenizer, Optional.of(template), OPTIONS, ScorerInput.PLAIN).encode(
                 Sample.pair(PLAIN.prompt(), Passage.assistant("A"), Passage.assistant("B")), DataKind.PREFERENCES);
         assertThat(shown(pair.sequence(1))).isEqualTo("user:Q¶assistant:⟦B¶⟧");

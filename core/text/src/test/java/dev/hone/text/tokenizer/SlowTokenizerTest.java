@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,10 +65,9 @@ class SlowTokenizerTest {
     }
 
     @Test
-    void runsAndSavedModelsKeepTheTokensOfTheirTraining(@TempDir Path saved) throws IOException {
+    void savedModelsKeepTheTokensOfTheirTraining(@TempDir Path saved) throws IOException {
         String first = "▁r ▁▁▁▁ r";
         Path base = llama(false);
-        assertThat(TokenRules.FIRST.during(() -> pieces(base, "r    r"))).isEqualTo(first);
         Files.writeString(saved.resolve("hone.json"), "{}");
         TokenizerFile.convertSentencePiece(base, saved);
         assertThat(pieces(saved, "r    r")).isEqualTo("r ▁▁▁ ▁r");

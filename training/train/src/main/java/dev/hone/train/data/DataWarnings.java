@@ -36,7 +36,7 @@ final class DataWarnings {
         return Stream
                 .of(form.filter(_ -> !paired),
                         readsCalls ? Optional.<String>empty() : UnwrittenCalls.warning(training, template),
-                        LostWords.warning(training, template),
+                        LostWords.warning(training, template, scorer.isEmpty()),
                         RewrittenSamples.warning(training, template),
                         evaluation.flatMap(held -> seen(training.samples(), held.samples())))
                 .flatMap(Optional::stream).toList();

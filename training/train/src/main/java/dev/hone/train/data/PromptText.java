@@ -9,7 +9,6 @@ import dev.hone.model.ModelSpec;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ExpectedAnswer;
@@ -59,12 +58,10 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
     }
 
-    /** A model cannot continue a prompt beyond its positions. Stored runs keep such prompts until they reach one. */
+    /** A model cannot continue a prompt beyond its positions. */
     private static int window(Path model, DataSettings data) {
         Path weights = AdapterFolder.weights(model);
-        if (!TokenRules.current().limitsPrompts() || !Files.isRegularFile(weights.resolve("config.json"))) {
-            return data.maxLength();
-        }
+        if (!Files.isRegularFile(weights.resolve("config.json"))) { return data.maxLength(); }
         HubConfig config = HubConfig.read(weights);
         if (!Families.decoders().contains(config.modelType())) { return data.maxLength(); }
         ModelSpec spec = Families.of(config).spec().apply(config);

@@ -25,7 +25,6 @@ import dev.hone.text.encode.LossMode;
 import dev.hone.text.encode.Packer;
 import dev.hone.text.encode.PromptCheck;
 import dev.hone.text.encode.PromptDefaults;
-import dev.hone.text.encode.PromptRule;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
@@ -88,16 +87,15 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     /** Loads texts with named classes. */
     @Internal
     public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
-        return PromptRule.CONVERSATION.during(() -> load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
-                Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input())));
+        return load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
+                Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input()));
     }
 
     /** Loads rows for a model with a score head; see {@link ExampleEncoder#forScores}. */
     @Internal
     public static TrainingData forScores(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads, ScorerInput input) {
-        return PromptRule.CONVERSATION.during(
-                () -> load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input)));
+        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input));
     }
 
     /** How the rows were read, in one line. */
@@ -136,7 +134,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
         // The mean of several classes is no class, and a regression finds the mean by itself.
-        boolean eachRating = kind == DataKind.GRADED && PromptRule.current() == PromptRule.CONVERSATION;
+        boolean eachRating = kind == DataKind.GRADED && scorer.isPresent();
         DataSplit split = classes.isPresent()
                 ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
                 : DataSplit.of(
@@ -152,7 +150,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 : labelled.options(window, kind == DataKind.PROMPTS && data.skipBadRows(),
                         reading.dialogueFormat(), split.training().schema());
         Dataset training = instructed(changed(split.training(), kind, labelled), data, template);
-        boolean prompted = template.isPresent() && PromptRule.current() == PromptRule.GENERATION;
+        boolean prompted = template.isPresent() && scorer.isEmpty();
         PromptDefaults shared = PromptDefaults.shared(training.samples(), template);
         PromptDefaults defaults = prompted && kind != DataKind.PROMPTS
                 ? shared.withThinkingOf(training.samples(), template.orElseThrow())

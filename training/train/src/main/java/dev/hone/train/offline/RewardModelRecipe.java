@@ -24,7 +24,6 @@ import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Encoded;
@@ -52,8 +51,6 @@ import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
-import dev.hone.train.spoiled.SpoiledAnswers;
-import dev.hone.train.spoiled.SpoiledPairs;
 
 /** Trains a model that scores completions. */
 public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
@@ -114,12 +111,7 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     /** Only pairs and rankings show which answers are good. */
     @Override public Map<String, Object> recorded() {
         if (data.kind() != DataKind.PREFERENCES && data.kind() != DataKind.RANKED) { return Map.of(); }
-        if (TokenRules.current().scoresOneAnswerText()) {
-            return Map.of(AnswerRange.KEY, PreferredAnswers.range(data.trainingSamples(), data.modelText()).toMap());
-        }
-        List<SpoiledAnswers.Answer> preferred = RowList.spaced(data.trainingSamples(), MOST_SCORED).stream()
-                .filter(row -> !SpoiledPairs.isAdded(row)).map(SpoiledAnswers.Answer::of).toList();
-        return Map.of(AnswerRange.KEY, AnswerRange.withPrompts(preferred).toMap());
+        return Map.of(AnswerRange.KEY, PreferredAnswers.range(data.trainingSamples(), data.modelText()).toMap());
     }
 
     @Override public RewardModel open(DType dtype, Device device) {

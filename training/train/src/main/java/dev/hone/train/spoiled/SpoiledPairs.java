@@ -3,7 +3,6 @@ package dev.hone.train.spoiled;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
@@ -46,9 +45,8 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         if (share + similarShare + detailShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), Map.of()); }
         List<Sample> scored = RowList.map(given.samples(), encoder::scored);
         List<SpoiledAnswers.Answer> answers = RowList.map(scored, SpoiledAnswers.Answer::of);
-        boolean limited = TokenRules.current().limitsMadeUpPairs();
-        Predicate<SpoiledAnswers.Answer> general = limited ? new GeneralAnswers(answers) : _ -> false;
-        boolean skipsCopies = limited && Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
+        Predicate<SpoiledAnswers.Answer> general = new GeneralAnswers(answers);
+        boolean skipsCopies = Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
         SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed(), general);
         SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed(), general);
         DetailPairs details = new DetailPairs(scored, prompts, settings.pairSeed(), skipsCopies);

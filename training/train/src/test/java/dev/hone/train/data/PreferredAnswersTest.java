@@ -9,7 +9,6 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.StopReason;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ReplyFormat;
@@ -114,11 +113,10 @@ class PreferredAnswersTest {
     }
 
     @Test
-    void withoutARangeOfCallsOnlyAResumedRunCountsACallAsEmpty() {
+    void withoutARangeOfCallsACallIsFree() {
         AnswerRange stored = new AnswerRange(8, 17, 0, 0, 0);
         List<Preferred> call = List.of(preferred("Hi", "", "", "lamp", new Random(0)));
 
         assertThat(paying(stored, call)).isZero();
-        assertThat(TokenRules.FIFTH.during(() -> paying(stored, call))).isOne();
     }
 }

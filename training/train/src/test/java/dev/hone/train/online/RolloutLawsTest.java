@@ -39,7 +39,6 @@ import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.testkit.Floats;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.Column;
@@ -249,8 +248,6 @@ class RolloutLawsTest {
                     model.policy());
             assertThat(computed.tokens()).as("a repeated completion keeps its last row").isEqualTo(6 + LIMIT + 2 + 3);
             assertThat(DistinctTargets.of(sequences, computed).rows().predicted()).isEqualTo(LIMIT + 2);
-            assertThat(TokenRules.THIRD.during(() -> PrefixSharing.ofCompletions(sequences, model.policy())))
-                    .isEqualTo(PrefixSharing.NONE);
             CompletionReader reference = new CompletionReader(model.policy(), COLD);
             near(reference.sampledLogProbs(rows, new Microbatches(99)), reference.logProbs(rows, new Microbatches(99)));
         }

@@ -7,7 +7,6 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.text.Message;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -121,18 +120,18 @@ class SpoiledAnswersTest {
 
     /** @param copies of 12 preferred answers */
     @ParameterizedTest
-    @CsvSource({"3, FOURTH, false", "9, FOURTH, true", "3, THIRD, true"})
-    void aCopyWinsMadeUpPairsOnlyIfPeopleMostlyPreferCopies(int copies, TokenRules rules, boolean wins) {
+    @CsvSource({"3, false", "9, true"})
+    void aCopyWinsMadeUpPairsOnlyIfPeopleMostlyPreferCopies(int copies, boolean wins) {
         String fact = "the old bridge has %d arches of grey stone.";
         Path file = RecipeRuns.in(folder).write("facts", IntStream.range(0, 12)
                 .mapToObj(i -> "{\"prompt\": \"%s\\nAnd?\", \"chosen\": \"%s\", \"rejected\": \"no\"}"
                         .formatted(fact.formatted(i), (i < copies ? fact : "it has %d arches.").formatted(i)))
                 .toList());
-        TrainingData data = rules.during(() -> TrainingData.load(DataKind.PREFERENCES, RecipeRuns.POLICY,
+        TrainingData data = TrainingData.load(DataKind.PREFERENCES, RecipeRuns.POLICY,
                 ConfigReader.record(DataSettings.class,
                         Map.of("data", List.of(file.toString()), "chat_template", "none")),
                 ConfigReader.record(LabelledSettings.class, Map.of("spoiled_pairs", 1, "similar_prompt_pairs", 1)),
-                SampleOrder.Reads.ALL));
+                SampleOrder.Reads.ALL);
 
         assertThat(data.trainingSamples().stream().filter(SpoiledPairs::isAdded).map(Answer::of)).isNotEmpty()
                 .filteredOn(Copying::isCopy).hasSize(wins ? 2 * copies : 0);

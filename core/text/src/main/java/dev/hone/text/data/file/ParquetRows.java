@@ -2,7 +2,6 @@ package dev.hone.text.data.file;
 
 import module java.base;
 import dev.hone.text.DataException;
-import dev.hone.text.TokenRules;
 import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -40,7 +39,7 @@ final class ParquetRows extends RowReader {
                     }
                 }
             }
-            if (TokenRules.current().interpretsLabels()) { readClassNames(connection, name); }
+            readClassNames(connection, name);
             String others = images.stream().map(column -> ", " + column + " := NULL").collect(Collectors.joining());
             this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty()
                     ? "t"

@@ -1,7 +1,6 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.DoubleNode;
 
@@ -41,7 +40,7 @@ public final class RatingCell {
         if (!value.isString()) { return value; }
         String text = value.stringValue().replace("\uFE0F", "").strip();
         Matcher number = NUMBER.matcher(text);
-        if (number.matches() || TokenRules.current().findsAllJudgements() && number.usePattern(EXPLAINED).matches()) {
+        if (number.matches() || number.usePattern(EXPLAINED).matches()) {
             return DoubleNode.valueOf(Double.parseDouble(number.group(1).replace(',', '.').replace('−', '-')));
         }
         return STARS.matcher(text).matches() ? DoubleNode.valueOf(text.replace("☆", "").length()) : value;

@@ -1,7 +1,6 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -10,7 +9,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ToolExports {
     /** The column that Label Studio's flat exports have. */
     public static final String ANNOTATION = "annotation_id";
-    private static final List<String> ARENA = List.of("prompt", "response_a", "response_b");
     private static final List<Pattern> LIKE_ARENA = Stream
             .of("prompt|question|query", "(response|answer)[ _]?[a1]", "(response|answer)[ _]?[b2]")
             .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
@@ -27,16 +25,15 @@ public final class ToolExports {
      */
     public static List<Row> converted(Row row) {
         ObjectNode fields = row.fields();
-        boolean findsAll = TokenRules.current().findsAllJudgements();
         if (fields.has("meta") && unpacked(row, "data").has("rating") && unpacked(row, "meta").has("message_id")) {
-            return List.of(openWebUi(row, findsAll));
+            return List.of(openWebUi(row));
         }
-        if (findsAll && fields.path("data").isObject() && fields.path("annotations").isArray()
+        if (fields.path("data").isObject() && fields.path("annotations").isArray()
                 && fields.path("annotations").valueStream().allMatch(each -> each.path("result").isArray())) {
             return labelStudio(row);
         }
-        List<String> texts = findsAll ? arenaColumns(fields) : ARENA;
-        boolean arena = texts.size() == ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
+        List<String> texts = arenaColumns(fields);
+        boolean arena = texts.size() == LIKE_ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
                 && texts.stream().allMatch(name -> unpacked(row, name).path(0).isValueNode());
         return List.of(arena ? arena(row, texts) : row);
     }
@@ -97,7 +94,7 @@ public final class ToolExports {
     }
 
     /** The snapshot has a tree of messages. The ancestors of the rated reply are its prompt. */
-    private static Row openWebUi(Row row, boolean dropsReasoning) {
+    private static Row openWebUi(Row row) {
         JsonNode chat = unpacked(row, "snapshot").at("/chat/chat");
         JsonNode messages = chat.at("/history/messages");
         List<JsonNode> turns = new ArrayList<>();
@@ -110,7 +107,7 @@ public final class ToolExports {
             }
             String text = row.text(message.path("content"), "snapshot");
             turns.add(turn(message.path("role").asString(""),
-                    dropsReasoning ? REASONING.matcher(text).replaceFirst("") : text));
+                    REASONING.matcher(text).replaceFirst("")));
             id = message.path("parentId").asString("");
         } while (!id.isEmpty());
         String system = chat.at("/params/system").asString("");

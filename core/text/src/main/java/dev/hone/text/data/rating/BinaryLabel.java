@@ -1,7 +1,6 @@
 package dev.hone.text.data.rating;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.JsonNode;
@@ -68,14 +67,7 @@ public enum BinaryLabel {
     public static Optional<BinaryLabel> ofRating(JsonNode cell) {
         JsonNode value = RatingCell.value(cell);
         return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))))
-                .or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value))))
-                        .filter(_ -> TokenRules.current().findsAllJudgements()));
-    }
-
-    /** The rating in a column. In one such as {@code thumbs_down} or {@code is_harmful}, true is bad. */
-    public static Optional<BinaryLabel> ofRating(JsonNode cell, boolean marksFaults) {
-        boolean inverted = marksFaults && ANSWERS.containsKey(word(RatingCell.value(cell)));
-        return ofRating(cell).map(label -> !inverted ? label : label == GOOD ? BAD : GOOD);
+                .or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value)))));
     }
 
     /** Whether a value only answers the question in the name of its column, as yes or a tick does. */
@@ -90,7 +82,7 @@ public enum BinaryLabel {
 
     public static boolean isNeutral(JsonNode value) {
         return word(value).equals("neutral")
-                || NEUTRAL.contains(word(value)) && TokenRules.current().findsAllJudgements();
+                || NEUTRAL.contains(word(value));
     }
 
     private static String word(JsonNode value) {

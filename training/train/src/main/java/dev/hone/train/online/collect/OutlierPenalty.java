@@ -9,7 +9,6 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.RunningMeanStd;
-import dev.hone.text.TokenRules;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
@@ -23,9 +22,8 @@ import dev.hone.train.settings.ProtectionSettings;
  * A penalty for completions on which a learned reward cannot be trusted, because it has seen none like them.
  *
  * @param usual the answers that get no penalty, unless they are cut off
- * @param byKind whether calls are measured apart from texts; false for resumed runs that began without this
  */
-public record OutlierPenalty(AnswerRange usual, boolean byKind) implements BatchReward {
+public record OutlierPenalty(AnswerRange usual) implements BatchReward {
     private static final String NAME = "outlier_penalty";
     /** The number of first completions that are scored. */
     public static final int COMPLETIONS = FirstCompletions.COUNT;
@@ -33,8 +31,6 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
     private static final double ALWAYS = 0.9;
     /** Few completions show only a part of the usual lengths. */
     private static final double RESERVE = 1.25;
-
-    public OutlierPenalty(AnswerRange usual) { this(usual, TokenRules.current().scoresOneAnswerText()); }
 
     /**
      * Creates the penalty. All ranks call it together.
@@ -73,10 +69,9 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
 
     /** The range of the first completions, extended to the answers that the rows expect. */
     private static AnswerRange initial(List<ReplyParts> replies, List<PromptRow> prompts) {
-        boolean byKind = TokenRules.current().scoresOneAnswerText();
-        AnswerRange range = AnswerRange.of(byKind ? texts(replies) : replies.stream().map(ReplyParts::answer).toList());
+        AnswerRange range = AnswerRange.of(texts(replies));
         List<String> expected = prompts.stream().flatMap(row -> ExpectedAnswer.texts(row.prompt().expected()).stream())
-                .map(text -> byKind ? ScorerInput.anyReasoning().apply(text) : text).filter(text -> !text.isBlank())
+                .map(ScorerInput.anyReasoning()::apply).filter(text -> !text.isBlank())
                 .toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
         return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
@@ -104,10 +99,8 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         return inputs.stream()
-                .<Score>map(input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0) - excess(input))).toList();
-    }
-
-    private double excess(RewardInput input) {
-        return byKind ? usual.excess(input.prompt(), input.parts()) : usual.excess(input.prompt(), input.answer());
+                .<Score>map(input -> Score
+                        .of((input.stop() == StopReason.LENGTH ? -1 : 0) - usual.excess(input.prompt(), input.parts())))
+                .toList();
     }
 }
