@@ -125,6 +125,8 @@
     <hone.module>dev.hone.${project.file.parentFile.name}</hone.module>
     <!-- When the jars with sources and Javadoc are made. They are slow, so package and verify leave them out. -->
     <hone.attach>install</hone.attach>
+    <!-- When a release makes an empty Javadoc jar. Maven Central wants one, also of a module without promised types. -->
+    <hone.emptyJavadoc>none</hone.emptyJavadoc>
     <!-- When the class path for ./hone is written. -->
     <hone.classPath>process-test-classes</hone.classPath>
     <!-- When Spotless checks the format. -->
@@ -249,7 +251,66 @@
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>${javadoc-plugin.version}</version>
-          <configuration><doclint>all,-missing</doclint><quiet>true</quiet><legacyMode>true</legacyMode></configuration>
+          <configuration>
+            <doclint>all,-missing</doclint><quiet>true</quiet><legacyMode>true</legacyMode>
+            <!-- The promised types. PublicApiTest generates this list. -->
+            <sourceFileIncludes>
+              <include>%regex[dev.hone.(\w+|package-info).java]</include>
+              <include>%regex[dev.hone.config.(Config|ConfigReader|Defaults|Dialect|HoneException|Plugin|YamlFile|package-info).java]</include>
+              <include>%regex[dev.hone.config.io.(Notice|Notices|package-info).java]</include>
+              <include>%regex[dev.hone.decision.(Prediction|package-info).java]</include>
+              <include>%regex[dev.hone.environment.(Arg|Environment|EnvironmentFactory|EnvironmentPlugin|Episode|EpisodeLimits|EpisodeSource|Observation|Policy|Reward|Task|Tool|ToolSpec|package-info).java]</include>
+              <include>%regex[dev.hone.eval.(Answer|Arena|Evaluate|Evaluation|Finding|GateException|ScoreSummary|SetMetrics|VersionRatings|package-info).java]</include>
+              <include>%regex[dev.hone.eval.statistics.(Comparison|WinCount|package-info).java]</include>
+              <include>%regex[dev.hone.hub.(Hub|HubName|package-info).java]</include>
+              <include>%regex[dev.hone.junit.(ModelGate|package-info).java]</include>
+              <include>%regex[dev.hone.langchain4j.(HoneChatModel|HoneStreamingChatModel|RecordingChatModel|RecordingStreamingChatModel|package-info).java]</include>
+              <include>%regex[dev.hone.model.(HubConfig|TokenBatch|package-info).java]</include>
+              <include>%regex[dev.hone.model.backbone.(Backbone|Decoder|ForwardOptions|Model|RouterLoss|TokenCost|TokenHead|package-info).java]</include>
+              <include>%regex[dev.hone.model.head.(Critic|Pooling|RewardModel|ScalarHead|package-info).java]</include>
+              <include>%regex[dev.hone.model.hub.(ModelFolder|Models|WeightFormat|package-info).java]</include>
+              <include>%regex[dev.hone.model.layer.(Quantisation|package-info).java]</include>
+              <include>%regex[dev.hone.objective.(KlEstimator|package-info).java]</include>
+              <include>%regex[dev.hone.objective.advantage.(Advantage|Selection|package-info).java]</include>
+              <include>%regex[dev.hone.objective.distillation.(Gold|Sdft|package-info).java]</include>
+              <include>%regex[dev.hone.objective.policy.(Grpo|GrpoLoss|Sft|Xpo|package-info).java]</include>
+              <include>%regex[dev.hone.objective.preference.(Cpo|FDivergence|Kto|PairLoss|Tpo|package-info).java]</include>
+              <include>%regex[dev.hone.objective.registry.(ObjectivePlugin|package-info).java]</include>
+              <include>%regex[dev.hone.onnx.(OnnxClassifier|OnnxScorer|package-info).java]</include>
+              <include>%regex[dev.hone.reward.(BatchReward|NamedReward|RewardFunction|RewardInput|RewardPlugin|RewardScores|RewardSpec|Rewards|Score|package-info).java]</include>
+              <include>%regex[dev.hone.reward.answer.(FieldAccuracy|package-info).java]</include>
+              <include>%regex[dev.hone.reward.code.(CodeRunner|CodeSettings|ProgramResult|package-info).java]</include>
+              <include>%regex[dev.hone.reward.judge.(HttpReward|ModelReward|package-info).java]</include>
+              <include>%regex[dev.hone.reward.metric.(CountScore|MetricPlugin|SetMetric|package-info).java]</include>
+              <include>%regex[dev.hone.reward.rule.(AnswerRules|package-info).java]</include>
+              <include>%regex[dev.hone.rollout.(DrawKey|EngineLoad|GenerationConfig|GenerationDefaults|GenerationListener|ModelText|PromptTokens|QueueFullException|ReplyDecoder|Rollout|RolloutEngine|StopReason|StoppingCriteria|package-info).java]</include>
+              <include>%regex[dev.hone.rollout.chat.(ChatRequest|LocalModel|PromptTooLongException|Replies|Reply|ReplyOptions|package-info).java]</include>
+              <include>%regex[dev.hone.rollout.constraint.(AnswerType|ToolCall|package-info).java]</include>
+              <include>%regex[dev.hone.rollout.sampling.(AllowedTokens|Sampling|TokenText|package-info).java]</include>
+              <include>%regex[dev.hone.runtime.(LocalClassifier|ModelLoader|ModelSplit|ModelVersion|Recorder|package-info).java]</include>
+              <include>%regex[dev.hone.serve.(ServerSettings|package-info).java]</include>
+              <include>%regex[dev.hone.serve.sessions.(Agent|AgentTask|RecordedAgents|package-info).java]</include>
+              <include>%regex[dev.hone.spark.(SparkModel|SparkTrainer|package-info).java]</include>
+              <include>%regex[dev.hone.spring.(HoneChatModel|RecordingChatModel|Redactor|package-info).java]</include>
+              <include>%regex[dev.hone.tensor.(ComputeDType|DType|Device|RandomKey|Scope|Tensor|Tensors|package-info).java]</include>
+              <include>%regex[dev.hone.tensor.autograd.(Parameter|Tape|package-info).java]</include>
+              <include>%regex[dev.hone.tensor.collective.(Collective|package-info).java]</include>
+              <include>%regex[dev.hone.tensor.kernel.(DecodeCache|FusedCrossEntropy|package-info).java]</include>
+              <include>%regex[dev.hone.text.(DataException|Image|Message|Pixels|Role|Span|package-info).java]</include>
+              <include>%regex[dev.hone.text.data.(DialogueFormat|ImageOptions|PairOptions|Passage|package-info).java]</include>
+              <include>%regex[dev.hone.text.encode.(Encoded|Packed|Packer|Packing|Truncation|package-info).java]</include>
+              <include>%regex[dev.hone.text.template.(ChatTemplate|ReplyParts|package-info).java]</include>
+              <include>%regex[dev.hone.text.tokenizer.(BpeSettings|BpeTokenizer|BpeTrainer|TokenSet|TokenSpans|Tokenizer|Vocabulary|package-info).java]</include>
+              <include>%regex[dev.hone.tracker.(MeterListener|package-info).java]</include>
+              <include>%regex[dev.hone.train.checkpoint.(Stateful|package-info).java]</include>
+              <include>%regex[dev.hone.train.loop.(Evaluator|ModelEvaluation|Recipe|package-info).java]</include>
+              <include>%regex[dev.hone.train.offline.(RewardQuality|package-info).java]</include>
+              <include>%regex[dev.hone.train.optim.(AdamW|GradientClip|LearningSettings|Optimizer|OptimizerKind|ParameterGroups|Schedule|UpdateRule|package-info).java]</include>
+              <include>%regex[dev.hone.train.report.(BeforeAfter|Curve|RunHistory|RunListener|RunManifest|RunVerdict|Tracker|package-info).java]</include>
+              <include>%regex[dev.hone.train.run.(TrainingJob|package-info).java]</include>
+              <include>%regex[dev.hone.train.settings.(AdapterSettings|CriticSettings|ForecastSettings|RolloutSettings|RunSettings|SamplerSettings|SavedDType|ScoreSettings|TrainMode|TrainingSettings|package-info).java]</include>
+            </sourceFileIncludes>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -587,6 +648,17 @@
                     <requireProperty><property>hone.repository</property><message>Give the address of the source code: -Dhone.repository=https://…</message></requireProperty>
                   </rules>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>empty-javadoc</id>
+                <phase>${hone.emptyJavadoc}</phase>
+                <goals><goal>jar</goal></goals>
+                <configuration><classifier>javadoc</classifier><excludes><exclude>**</exclude></excludes></configuration>
               </execution>
             </executions>
           </plugin>

@@ -12,7 +12,10 @@
   <name>hone-cli</name>
   <description>The hone command.</description>
 
-  <properties><skipTests>${hone.inSuite}</skipTests></properties>
+  <properties>
+    <skipTests>${hone.inSuite}</skipTests>
+    <hone.emptyJavadoc>package</hone.emptyJavadoc>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId></dependency>

@@ -19,6 +19,7 @@
   <properties>
     <hone.module>dev.hone.maven</hone.module>
     <hone.tier>1</hone.tier>
+    <hone.emptyJavadoc>package</hone.emptyJavadoc>
     <!-- Maven itself may run on Java 17; the training runs in a newer JVM. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.version>3.9.9</maven.version>

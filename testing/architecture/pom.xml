@@ -82,12 +82,20 @@
                 <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/spring-boot/target/hone-spring-boot-starter-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/spark/target/hone-spark-${project.version}.jar</path></configurationFile>
-                <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../api/target/hone-${project.version}.jar</path></configurationFile>
               </newVersions>
               <parameter>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <!-- PatternsTest checks new abstract methods, in the types that programs may implement. -->
+                <overrideCompatibilityChangeParameters>
+                  <change><compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible><semanticVersionLevel>MINOR</semanticVersionLevel></change>
+                  <change><compatibilityChange>METHOD_ABSTRACT_ADDED_TO_CLASS</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible><semanticVersionLevel>MINOR</semanticVersionLevel></change>
+                  <change><compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible><semanticVersionLevel>MINOR</semanticVersionLevel></change>
+                </overrideCompatibilityChangeParameters>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
                 <skipXmlReport>true</skipXmlReport>

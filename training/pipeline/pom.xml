@@ -13,7 +13,10 @@
   <name>hone-pipeline</name>
   <description>Runs pipelines of stages, such as those of RLHF.</description>
 
-  <properties><skipTests>${hone.inSuite}</skipTests></properties>
+  <properties>
+    <skipTests>${hone.inSuite}</skipTests>
+    <hone.emptyJavadoc>package</hone.emptyJavadoc>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>

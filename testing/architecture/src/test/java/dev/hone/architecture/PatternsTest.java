@@ -1,5 +1,8 @@
 package dev.hone.architecture;
 
+import static dev.hone.architecture.PublicApi.components;
+import static dev.hone.architecture.PublicApi.holdsSettings;
+import static dev.hone.architecture.PublicApi.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
@@ -14,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Record patterns and exhaustive switches of programs keep compiling. A new component or case breaks them, but japicmp
- * accepts both.
+ * Record patterns, exhaustive switches and implementations in programs keep compiling. A new component, case or
+ * abstract method breaks them. japicmp cannot tell for which types these are promised.
  */
 @Tag("slow")
 class PatternsTest {
@@ -28,13 +31,13 @@ class PatternsTest {
         int compared = 0;
         try (ZipFile baseline = new ZipFile(Clone.path("testing/architecture/api/baseline.jar").toFile())) {
             for (ZipEntry entry : Collections.list(baseline.entries())) {
-                try (InputStream current = getClass().getResourceAsStream("/" + entry.getName())) {
-                    // japicmp reports removed types. A build without it also lacks the integrations.
-                    if (current == null) { continue; }
-                    breaks.addAll(breaks(ClassFile.of().parse(baseline.getInputStream(entry).readAllBytes()),
-                            ClassFile.of().parse(current.readAllBytes())));
-                    compared++;
-                }
+                ClassModel before = ClassFile.of().parse(baseline.getInputStream(entry).readAllBytes());
+                String name = name(before.thisClass());
+                ClassModel after = PublicApiTest.API.types().get(name);
+                // japicmp reports removed types. A build without it can also lack the integrations.
+                if (after == null) { continue; }
+                if (PublicApiTest.API.isComplete(name)) { breaks.addAll(breaks(before, after)); }
+                compared++;
             }
             assertThat(compared).isGreaterThan(baseline.size() * 3 / 4);
         }
@@ -56,6 +59,8 @@ class PatternsTest {
             interface T {}                      | sealed interface T { record A() implements T {} }   | the case T$A
             sealed interface T { record A() implements T {} } \
               | sealed interface T { record A() implements T {} record B() {} }                       |
+            interface T {}                      | interface T { void a(); }                           | method a()
+            interface T {}                      | interface T { default void a() {} }                 |
             enum T { A }                        | enum T { A {} }                                     |
             """)
     void plantedChangesAreFound(String before, String after, String complaint) throws Exception {
@@ -86,27 +91,22 @@ class PatternsTest {
             cases(after).stream().filter(each -> !cases(before).contains(each))
                     .forEach(each -> breaks.add(name + " gained the case " + each));
         }
+        abstractMethods(after).stream().filter(each -> !abstractMethods(before).contains(each))
+                .forEach(each -> breaks.add(name + " gained the abstract method " + each));
         return breaks;
     }
 
-    private static Stream<RecordComponentInfo> components(ClassModel type) {
-        return type.findAttribute(Attributes.record()).stream().flatMap(record -> record.components().stream());
+    private static List<String> abstractMethods(ClassModel type) {
+        return type.methods().stream().filter(PublicApi::isAbstract)
+                .map(method -> method.methodName().stringValue() + method.methodType()).toList();
     }
 
     private static List<String> signature(ClassModel type) {
         return components(type).map(each -> each.descriptorSymbol().displayName() + " " + each.name()).toList();
     }
 
-    private static boolean holdsSettings(ClassModel type) {
-        return components(type).flatMap(each -> each.findAttribute(Attributes.runtimeVisibleAnnotations()).stream())
-                .flatMap(attribute -> attribute.annotations().stream())
-                .anyMatch(annotation -> annotation.className().equalsString(Setting.class.descriptorString()));
-    }
-
     private static List<String> cases(ClassModel type) {
         return type.findAttribute(Attributes.permittedSubclasses()).stream()
-                .flatMap(attribute -> attribute.permittedSubclasses().stream()).map(PatternsTest::name).toList();
+                .flatMap(attribute -> attribute.permittedSubclasses().stream()).map(PublicApi::name).toList();
     }
-
-    private static String name(ClassEntry type) { return type.asInternalName().replace('/', '.'); }
 }
