@@ -3,6 +3,7 @@ package dev.hone.hub;
 import module java.base;
 import module java.net.http;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.FileLocks;
 
 /**
  * Fetches files of one commit into the cache, several at once. Interrupted files are resumed.
@@ -172,14 +173,14 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     /** Downloads a file under a lock. Another process that waited for the lock finds the finished file. */
     private void arrive(Remote remote, Path blob) throws IOException {
         Path file = part(remote);
-        try (FileChannel part = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel part = open(file)) {
             if (lock(part)) {
                 fill(remote, part, file, blob);
                 return;
             }
         }
         Path own = cached.blob(UUID.randomUUID() + ".hone.incomplete"); // without locks, processes share no file
-        try (FileChannel part = FileChannel.open(own, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel part = open(own)) {
             fill(remote, part, own, blob);
         } finally {
             Files.deleteIfExists(own);
@@ -187,10 +188,15 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         }
     }
 
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
     /** Locks a file until it is closed; false if the file system has no locks. */
     private static boolean lock(FileChannel file) throws IOException {
         try {
-            return file.lock().isValid();
+            FileLocks.lock(file);
+            return true;
         } catch (IOException failure) {
             if (!file.isOpen()) { throw failure; } // the thread was interrupted
             return false;
@@ -204,7 +210,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
             } catch (IOException e) {
                 throw broken(remote.file(), e);
             }
-            String found = digest(file, remote.digest());
+            String found = digest(part, remote.digest());
             if (found.equals(remote.digest())) {
                 AtomicFiles.rename(file, blob);
                 return;
@@ -262,23 +268,30 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     /**
      * Computes the digest of a downloaded file in the hub's format: SHA-256 or SHA-1 of the content, or git's SHA-1
      * with the length in front. If the expected value is not a digest, as with some mirrors, the file is accepted
-     * unchecked.
+     * unchecked. It reads through the locked channel, because closing another one would release the lock.
      */
-    private String digest(Path file, String expected) throws IOException {
+    private String digest(FileChannel file, String expected) throws IOException {
         if (!expected.matches("[0-9a-f]{40}|[0-9a-f]{64}")) { return expected; }
         String algorithm = expected.length() == 40 ? "SHA-1" : "SHA-256";
         String plain = digest(file, algorithm, "", checked);
-        return plain.equals(expected) ? plain : digest(file, algorithm, "blob " + size(file) + "\0", checked);
+        return plain.equals(expected) ? plain : digest(file, algorithm, "blob " + file.size() + "\0", checked);
     }
 
     /** @param before is hashed before the content; {@code read} counts the bytes read */
     static String digest(Path file, String algorithm, String before, LongAdder read) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (FileChannel content = FileChannel.open(file)) {
+            return digest(content, algorithm, before, read);
+        }
+    }
+
+    private static String digest(FileChannel file, String algorithm, String before, LongAdder read) throws IOException {
+        try {
             MessageDigest digest = MessageDigest.getInstance(algorithm);
             digest.update(before.getBytes(StandardCharsets.UTF_8));
-            byte[] buffer = new byte[1 << 17];
-            for (int n; (n = in.read(buffer)) >= 0;) {
-                digest.update(buffer, 0, n);
+            ByteBuffer buffer = ByteBuffer.allocate(1 << 17);
+            file.position(0);
+            for (int n; (n = file.read(buffer.clear())) >= 0;) {
+                digest.update(buffer.flip());
                 read.add(n);
             }
             return HexFormat.of().formatHex(digest.digest());

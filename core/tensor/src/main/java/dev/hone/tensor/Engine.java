@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.io.FileLocks;
 import dev.hone.tensor.system.JavaCppUsers;
 import dev.hone.tensor.system.JvmOptions;
 import dev.hone.tensor.system.Platform;
@@ -69,7 +70,7 @@ public final class Engine {
         try {
             channel = FileChannel.open(cache().resolve(".hone-lock"), StandardOpenOption.CREATE,
                     StandardOpenOption.WRITE);
-            channel.lock();
+            FileLocks.lock(channel);
             return Optional.of(channel);
         } catch (IOException | UncheckedIOException | OverlappingFileLockException unavailable) {
             if (channel != null) { unlock(channel); }

@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.FileLocks;
 import dev.hone.config.io.Notice;
 
 /** Keeps other servers out of a folder of jobs. The system releases the lock when the process ends. */
@@ -17,7 +18,7 @@ record JobsLock(FileChannel channel) implements AutoCloseable {
             throw AtomicFiles.unwritable(file, failure);
         }
         try {
-            if (lock.channel.tryLock() != null) { return Optional.of(lock); }
+            if (FileLocks.tryLock(lock.channel)) { return Optional.of(lock); }
         } catch (IOException unsupported) {
             Notice.warning("not_locked", file + " cannot be locked (" + unsupported.getMessage()
                     + "): make sure that no other server uses this folder").sendTo(log);
