@@ -21,6 +21,7 @@
     <!-- What the libraries use, as jdeps names it, and what they find by name: character sets, zip files, TLS curves.
          Rewards for code need the compiler. -->
     <runtime.modules>java.base,java.compiler,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.sasl,java.sql,java.xml,jdk.charsets,jdk.compiler,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.management,jdk.unsupported,jdk.zipfs</runtime.modules>
+    <runtime.system.modules/>
   </properties>
 
   <dependencies>
@@ -57,7 +58,7 @@
               <executable>${java.home}/bin/jlink</executable>
               <arguments>
                 <argument>--add-modules</argument>
-                <argument>${runtime.modules}</argument>
+                <argument>${runtime.modules}${runtime.system.modules}</argument>
                 <argument>--strip-debug</argument>
                 <argument>--no-header-files</argument>
                 <argument>--no-man-pages</argument>
@@ -87,4 +88,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- This module reads the certificates that Windows trusts. -->
+      <id>windows-roots</id>
+      <activation><os><family>windows</family></os></activation>
+      <properties><runtime.system.modules>,jdk.crypto.mscapi</runtime.system.modules></properties>
+    </profile>
+  </profiles>
 </project>

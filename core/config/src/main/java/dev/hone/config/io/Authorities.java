@@ -4,7 +4,7 @@ import module java.base;
 import java.security.cert.X509Certificate;
 
 /**
- * The certificate authorities that Hone trusts: those of Java, of the system's bundle, and of the variables that curl
+ * The certificate authorities that Hone trusts: those of Java, of the system, and of the variables that curl
  * and Python read. The launcher runs this file before the build, so it uses no other class of Hone.
  */
 final class Authorities {
@@ -63,10 +63,26 @@ final class Authorities {
         boolean ownList = System.getProperty("javax.net.ssl.trustStore") != null; // it can leave some out on purpose
         Stream.concat(VARIABLES.stream().flatMap(this::files), BUNDLES.stream().filter(_ -> !ownList).map(File::new))
                 .distinct().flatMap(Authorities::read).forEach(all::add);
+        if (!ownList) { all.addAll(ofWindows()); }
         KeyStore store = KeyStore.getInstance("JKS"); // Java reads this format without a password
         store.load(null, null);
         for (X509Certificate each : all) { store.setCertificateEntry("authority-" + store.size(), each); }
         return store;
+    }
+
+    /** The roots that Windows trusts for this user, with those of the machine and of its company. */
+    private static List<X509Certificate> ofWindows() {
+        try {
+            KeyStore roots = KeyStore.getInstance("Windows-ROOT");
+            roots.load(null, null);
+            List<X509Certificate> all = new ArrayList<>();
+            for (String alias : Collections.list(roots.aliases())) {
+                if (roots.getCertificate(alias) instanceof X509Certificate root) { all.add(root); }
+            }
+            return all;
+        } catch (IOException | GeneralSecurityException otherSystem) {
+            return List.of();
+        }
     }
 
     private Stream<File> files(String variable) {

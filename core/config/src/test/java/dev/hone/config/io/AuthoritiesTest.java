@@ -68,4 +68,25 @@ class AuthoritiesTest {
         assertThatThrownBy(() -> status("localhost", "SSL_CERT_FILE", der)).isInstanceOf(Http.UntrustedException.class)
                 .hasMessageContaining("check the host's name");
     }
+
+    /** A store of the type that Java offers on Windows. */
+    @Test
+    void trustsTheRootsOfWindows() throws Exception {
+        KeyStore roots = KeyStore.getInstance(folder.resolve("keys").toFile(), "secret".toCharArray());
+        KeyStoreSpi store = new WindowsRoots(roots.getCertificate("mykey"));
+        Provider windows = new Provider("Windows", "1", "") {
+            {
+                putService(new Service(this, "KeyStore", "Windows-ROOT", "", null, null) {
+                    @Override
+                    public Object newInstance(Object parameter) { return store; }
+                });
+            }
+        };
+        Security.addProvider(windows);
+        try {
+            assertThat(status("127.0.0.1", "SSL_CERT_FILE", folder.resolve("absent"))).isEqualTo(204);
+        } finally {
+            Security.removeProvider(windows.getName());
+        }
+    }
 }
