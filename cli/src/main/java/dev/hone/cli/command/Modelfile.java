@@ -24,7 +24,8 @@ record Modelfile(String text, List<String> warnings) {
         Sampling sampling = model.defaults().sampling();
         Map<String, Number> parameters = new LinkedHashMap<>();
         parameters.put("temperature", sampling.temperature());
-        parameters.put("top_k", sampling.topK());
+        // Ollama's OpenAI route sets the temperature 1 if a request has none, but it keeps top_k.
+        parameters.put("top_k", sampling.greedy() ? 1 : sampling.topK());
         parameters.put("top_p", sampling.topP());
         parameters.put("min_p", sampling.minP());
         parameters.put("repeat_penalty", sampling.repetitionPenalty());

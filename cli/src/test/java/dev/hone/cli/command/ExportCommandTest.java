@@ -48,7 +48,8 @@ class ExportCommandTest {
         Cli run = Cli.run("export", "--model", adapter.toString(), "--out", file.toString(), "--type", "f16");
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(answer(file)).isEqualTo(answer(adapter));
-        assertThat(folder.resolve("whole.gguf.Modelfile")).content().startsWith("FROM ./whole.gguf\nPARAMETER");
+        assertThat(folder.resolve("whole.gguf.Modelfile")).content().startsWith("FROM ./whole.gguf\nPARAMETER")
+                .contains("PARAMETER temperature 0.0\nPARAMETER top_k 1\n");
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("adapter", "hf", "whole.gguf",
                 "whole.gguf.Modelfile");
     }
@@ -70,7 +71,8 @@ class ExportCommandTest {
         assertThat(answer(file)).contains("z".repeat(12)).isEqualTo(answer(folder.resolve("run/model")));
         assertThat(GenerationDefaults.read(GgufFolder.of(file)).sampling())
                 .isEqualTo(GenerationDefaults.read(base).sampling());
-        assertThat(folder.resolve("z.gguf.Modelfile")).content().doesNotContain("TEMPLATE");
+        assertThat(folder.resolve("z.gguf.Modelfile")).content().doesNotContain("TEMPLATE")
+                .contains("PARAMETER top_k 50\n");
     }
 
     @Test

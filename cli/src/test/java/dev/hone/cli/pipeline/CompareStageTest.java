@@ -7,6 +7,8 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.eval.judge.RatingSummary;
+import dev.hone.model.GgufGeneration;
+import dev.hone.model.HubConfig;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
@@ -122,6 +124,26 @@ class CompareStageTest {
         assertThat(run("--answer_temperature", "0.7").out()).contains("answered at temperature 0.7", "24 ties");
         assertThat(GenerationDefaults.read(out.resolve("model")).sampling().temperature()).isEqualTo(0.7);
         assertThat(GenerationDefaults.read(Cli.MODEL).sampling().greedy()).isTrue();
+        assertThat(out.resolve("model/generation_config.json")).content().contains("\"top_k\" : 50");
+    }
+
+    /** vLLM reads only the temperature, and transformers then takes no end token from {@code config.json}. */
+    @Test
+    void aGreedyResultStoresTheTemperatureZero() throws IOException {
+        Path bare = TinyRlhf.copy(Cli.MODEL, folder.resolve("bare"));
+        Files.deleteIfExists(bare.resolve("generation_config.json"));
+        write(compare("rater: regex(e), candidates: [" + Cli.MODEL + "]"));
+        Path delivered = out.resolve("model");
+
+        assertThat(run("--model", bare.toString()).out()).contains("24 ties");
+        assertThat(GgufGeneration.read(delivered).number("temperature", 1)).isZero();
+        assertThat(GgufGeneration.read(delivered).tokenIds("eos_token_id")).isNotEmpty()
+                .isEqualTo(HubConfig.read(bare).tokenIds("eos_token_id"));
+
+        Files.writeString(bare.resolve("generation_config.json"), "{\"do_sample\": true, \"temperature\": 0.7}");
+        assertThat(run("--model", bare.toString(), "--answer_temperature", "0").out()).contains("24 ties");
+        assertThat(GgufGeneration.read(delivered).number("temperature", 1)).isZero();
+        assertThat(GgufGeneration.read(delivered).flag("do_sample", true)).isFalse();
     }
 
     /** The policy mostly says "cat", and the reward model prefers "red". */

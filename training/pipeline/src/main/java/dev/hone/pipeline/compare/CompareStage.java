@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.GgufGeneration;
+import dev.hone.model.HubConfig;
 import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.AnswerSampler;
@@ -12,6 +14,8 @@ import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
@@ -63,18 +67,31 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                                 "best_of", 1)));
     }
 
-    /** Makes the compared decoding the default of the delivered copy of the winner. */
+    /**
+     * Makes the compared decoding the default of the delivered copy of the winner. vLLM ignores {@code do_sample} and
+     * has no default {@code top_k}, so the file also states the values that transformers would assume.
+     */
     public static void storeDecoding(Config config, Path winner, Path delivered) {
-        String name = "generation_config.json";
-        ObjectNode own = Results.read(AdapterFolder.text(winner).resolve(name), ObjectNode.class)
-                .orElseGet(JsonText.MAPPER::createObjectNode);
-        ObjectNode stored = Results.read(delivered.resolve(name), ObjectNode.class).orElse(own);
-        List<String> keys = List.of("do_sample", "temperature");
-        // A merged model stays in its folder, so it can have the values of an earlier comparison.
-        ObjectNode wanted = stored.deepCopy().remove(keys).setAll(own.deepCopy().retain(keys));
-        config.get(CompareSettings.class).answerTemperature().ifPresent(temperature -> wanted
-                .put("do_sample", temperature > 0).put("temperature", temperature > 0 ? temperature : 1));
-        if (!wanted.equals(stored)) { Results.replace(delivered.resolve(name), wanted); }
+        Path text = AdapterFolder.text(winner);
+        Sampling own = GenerationDefaults.read(text).sampling();
+        Sampling compared = config.get(CompareSettings.class).answerTemperature().map(own::withTemperature).orElse(own);
+        Path file = delivered.resolve(GgufGeneration.FILE);
+        Optional<ObjectNode> stored = Results.read(file, ObjectNode.class);
+        ObjectNode wanted = stored.or(() -> Results.read(text.resolve(GgufGeneration.FILE), ObjectNode.class))
+                .orElseGet(() -> tokenIds(HubConfig.read(text))).deepCopy()
+                .put("do_sample", !compared.greedy()).put("temperature", compared.temperature());
+        if (!compared.greedy()) { wanted.put("top_k", compared.topK()); }
+        if (!stored.equals(Optional.of(wanted))) { Results.replace(file, wanted); }
+    }
+
+    /** transformers takes these from {@code config.json} only if the model has no {@code generation_config.json}. */
+    private static ObjectNode tokenIds(HubConfig model) {
+        ObjectNode all = JsonText.MAPPER.createObjectNode();
+        for (String role : List.of("bos", "eos", "pad", "decoder_start", "forced_bos", "forced_eos")) {
+            List<Integer> ids = model.tokenIds(role + "_token_id");
+            if (!ids.isEmpty()) { all.putPOJO(role + "_token_id", ids.size() == 1 ? ids.getFirst() : ids); }
+        }
+        return all;
     }
 
     @Override public String name() { return NAME; }
