@@ -3,6 +3,7 @@ package dev.hone.cli.recipe;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JarFiles;
+import dev.hone.config.io.WholeFolder;
 
 /**
  * A pipeline file that ships with Hone.
@@ -58,10 +59,10 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
                 ? DATA.get(name)
                 : place -> PublishedFile.use(published.files(), sources,
                         parent.resolve(name + "-sources.tmp"), notes, files -> published.writer().accept(files, place));
-        if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
+        if (writer == null || new WholeFolder(folder).exists()) { return; }
         Path unfinished = parent.resolve(name + "-data.tmp");
         writer.accept(unfinished);
-        AtomicFiles.writing(folder, () -> AtomicFiles.rename(unfinished, folder));
+        AtomicFiles.writing(folder, () -> new WholeFolder(folder).install(unfinished));
         notes.accept("the data of the recipe are in " + folder);
     }
 

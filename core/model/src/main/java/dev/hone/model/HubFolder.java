@@ -2,7 +2,7 @@ package dev.hone.model;
 
 import module java.base;
 import dev.hone.config.Internal;
-import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.WholeFolder;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -68,13 +68,14 @@ public final class HubFolder {
             Path cache = Hub.made().resolve(kind);
             Path folder = cache.resolve(path.getFileName().toString().replace("." + kind, "") + "-"
                     + UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)));
-            if (Files.isDirectory(folder)) { return folder; }
+            WholeFolder whole = new WholeFolder(folder);
+            if (whole.exists()) { return folder; }
             Path partial = Files.createTempDirectory(Files.createDirectories(cache), ".new-");
             try {
                 derivation.write(file, partial);
-                AtomicFiles.rename(partial, folder);
+                whole.install(partial);
             } catch (FileSystemException e) {
-                if (!Files.isDirectory(folder)) { throw e; } // else another process was faster
+                if (!whole.exists()) { throw e; } // else another process was faster
             } finally {
                 remove(partial);
             }

@@ -2,6 +2,7 @@ package dev.hone.serve.files;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.WholeFolder;
 import dev.hone.serve.ApiException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -14,7 +15,7 @@ public final class FileStore {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String CONTENT = "content";
     private static final String ABOUT = "file.json";
-    /** Prefix of temporary folders for files that are being written or deleted. */
+    /** Prefix of temporary folders for files that are being written. */
     private static final String ASIDE = ".aside-";
 
     private final Path folder;
@@ -30,10 +31,11 @@ public final class FileStore {
         this.folder = folder;
         this.clock = clock;
         AtomicFiles.createFolder(folder);
+        WholeFolder.clearIncomplete(folder);
         for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {
                 remove(folder.resolve(name));
-            } else if (name.startsWith("file-")) {
+            } else if (name.startsWith("file-") && new WholeFolder(folder.resolve(name)).exists()) {
                 try {
                     StoredFile file = StoredFile.of(JSON.readTree(Files.readAllBytes(about(name))));
                     files.put(file.id(), file);
@@ -66,7 +68,7 @@ public final class FileStore {
                     lifetime.isPresent() ? OptionalLong.of(now + lifetime.getAsLong()) : OptionalLong.empty());
             AtomicFiles.writing(folder, () -> {
                 AtomicFiles.replace(aside.resolve(ABOUT), JSON.writeValueAsBytes(file.json()));
-                AtomicFiles.rename(aside, folder.resolve(file.id()));
+                new WholeFolder(folder.resolve(file.id())).install(aside);
             });
             files.put(file.id(), file);
             return file;
@@ -160,9 +162,7 @@ public final class FileStore {
 
     public void delete(StoredFile file) {
         if (files.remove(file.id()) == null) { return; }
-        Path aside = folder.resolve(ASIDE + UUID.randomUUID());
-        AtomicFiles.writing(folder, () -> AtomicFiles.rename(folder.resolve(file.id()), aside));
-        remove(aside);
+        AtomicFiles.writing(folder, new WholeFolder(folder.resolve(file.id()))::delete);
     }
 
     private void expire() {
@@ -174,12 +174,5 @@ public final class FileStore {
     private Path about(String id) { return folder.resolve(id).resolve(ABOUT); }
 
     /** Deletes a folder. If this fails, the store deletes the rest when it is next opened. */
-    public static void remove(Path tree) {
-        if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) { return; }
-        try (Stream<Path> all = Files.walk(tree)) {
-            for (Path each : all.toList().reversed()) { Files.deleteIfExists(each); }
-        } catch (IOException | UncheckedIOException later) {
-            // deleted when the store is next opened
-        }
-    }
+    public static void remove(Path tree) { var _ = AtomicFiles.tryDeleteTree(tree); }
 }

@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.WholeFolder;
 import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderException;
 import dev.hone.serve.ApiException;
@@ -63,10 +64,11 @@ public final class FineTuning implements AutoCloseable {
         this.clock = clock;
         this.log = log;
         AtomicFiles.createFolder(folder);
+        WholeFolder.clearIncomplete(folder);
         for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {
                 FileStore.remove(folder.resolve(name));
-            } else if (name.startsWith("ftjob-")) {
+            } else if (name.startsWith("ftjob-") && new WholeFolder(folder.resolve(name)).exists()) {
                 try {
                     jobs.put(name, Job.read(folder.resolve(name), clock, log));
                 } catch (RuntimeException damaged) {
@@ -105,7 +107,7 @@ public final class FineTuning implements AutoCloseable {
                 files.copy(training, aside.resolve(JobPlan.source(JobPlan.TRAINING)));
                 validation.ifPresent(file -> files.copy(file, aside.resolve(JobPlan.source(JobPlan.VALIDATION))));
                 Job.write(aside, id, body, request, displayName(base), clock.instant().getEpochSecond());
-                AtomicFiles.rename(aside, folder.resolve(id));
+                new WholeFolder(folder.resolve(id)).install(aside);
             } catch (IOException | UncheckedIOException failure) {
                 FileStore.remove(aside);
                 throw failure instanceof IOException io ? FileStore.noRoom(io) : (UncheckedIOException) failure;

@@ -48,7 +48,18 @@ public final class AtomicFiles {
         }
     }
 
-    /** Renames a file or folder in one step. An existing file is replaced. */
+    /** Deletes a file, or a folder with its content. Links are not followed. Returns false if something remains. */
+    public static boolean tryDeleteTree(Path tree) {
+        if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) { return true; }
+        try (Stream<Path> all = Files.walk(tree)) {
+            for (Path each : all.toList().reversed()) { Files.deleteIfExists(each); }
+            return true;
+        } catch (IOException | UncheckedIOException remaining) {
+            return false;
+        }
+    }
+
+    /** Renames a file in one step, and replaces an existing one. Buckets refuse folders: see {@link WholeFolder}. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
