@@ -1,6 +1,8 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.pipeline.rater.RoundPair;
+import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
@@ -23,14 +25,17 @@ import dev.hone.train.verdict.TrainedPrompts;
  * Lets the models of a comparison answer one after another, as they answer their users.
  *
  * @param prompts one entry for each model
- * @param ofSamples whether samples in the input model's template are rated instead, as in earlier versions
+ * @param asked the answers that people have got so far
+ * @param replaced receives the models of which people rate samples
  */
-record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSamples, TrainingJob.RunContext context) {
+record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSet> asked, Set<Integer> replaced,
+        TrainingJob.RunContext context) {
     private static final int MOST_SAMPLES = 4;
 
-    static ContestAnswers of(Config config, ContestPrompts input, boolean ofSamples, TrainingJob.RunContext context) {
+    static ContestAnswers of(Config config, ContestPrompts input, List<AnswerSet> asked,
+            TrainingJob.RunContext context) {
         return new ContestAnswers(config, Stream.concat(Stream.of(input), CompareStage.models(config).stream().skip(1)
-                .map(model -> ofSamples ? input : ContestPrompts.of(config, model))).toList(), ofSamples, context);
+                .map(model -> ContestPrompts.of(config, model))).toList(), asked, new HashSet<>(), context);
     }
 
     CompareSettings settings() { return config.get(CompareSettings.class); }
@@ -42,23 +47,24 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
 
     /** The decodings of all models, for the report. */
     String describe() {
-        if (ofSamples) { return "people have rated samples, which can differ from the greedy answers"; }
+        if (!replaced.isEmpty()) { return "people have rated samples, which can differ from the greedy answers"; }
         return IntStream.range(0, prompts.size()).mapToObj(this::decoding)
                 .map(each -> each.greedy() ? "greedily" : "at temperature " + Advice.format(each.temperature()))
                 .distinct()
                 .collect(Collectors.joining(" or ", "the models have answered ", ", as they do in use"));
     }
 
-    boolean isRated(Draw draw) { return draw.isDelivered() || ofSamples; }
-
-    /** The held-out prompts in a random order. */
+    /** The held-out prompts in a random order. Those that people have got come first, so their ratings count. */
     List<PromptRow> heldOut() {
-        List<PromptRow> rows = prompts.getFirst().text().training();
+        Map<UUID, Integer> places = new HashMap<>();
+        asked.forEach(set -> places.putIfAbsent(RoundPair.key(set.prompt()), places.size()));
         long seed = config.get(AnswerSampler.Settings.class).seed();
-        if (!ofSamples) { return usable(AnswerSampler.shuffled(rows, seed)); }
-        List<PromptRow> byPosition = new ArrayList<>(usable(rows));
-        Collections.shuffle(byPosition, new Random(seed));
-        return byPosition;
+        return usable(AnswerSampler.shuffled(prompts.getFirst().text().training(), seed)).stream()
+                .sorted(Comparator.comparingInt(row -> places.isEmpty()
+                        ? 0
+                        : places.getOrDefault(
+                                RoundPair.key(AnswerSet.of(row.prompt(), List.of()).prompt()), places.size())))
+                .toList();
     }
 
     /** The different prompts that all models can read. */
@@ -76,11 +82,11 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
         List<PromptRow> heldOut = heldOut().stream().limit(settings().ratedAnswers()).toList();
         List<Draw> draws = new ArrayList<>();
         for (PromptRow row : withMore(heldOut)) {
-            if (ofSamples || draws.size() < 2 * Collapse.ENOUGH) { draws.add(new Draw(row, 0)); }
-            if (!ofSamples) { draws.add(Draw.delivered(row, 0)); }
+            if (draws.size() < 2 * Collapse.ENOUGH) { draws.add(new Draw(row, 0)); }
+            draws.add(Draw.delivered(row, 0));
         }
         boolean varies = IntStream.range(0, prompts.size()).anyMatch(model -> !decoding(model).greedy());
-        if (varies && !ofSamples && (!settings().byPeople() || settings().comparisons().isPresent())) {
+        if (varies && (!settings().byPeople() || settings().comparisons().isPresent())) {
             IntStream.range(1, MOST_SAMPLES).boxed()
                     .flatMap(sample -> heldOut.stream().map(row -> Draw.delivered(row, sample)))
                     .limit(settings().ratedAnswers() - heldOut.size()).forEach(draws::add);
@@ -128,7 +134,9 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, boolean ofSam
         List<Path> models = CompareStage.models(config);
         try (AnswerSampler.Source source = new AnswerSampler(asTrained(models.get(model), models.getLast()),
                 prompts.get(model).text(), settings().out(), context).open(models.get(model), decoding)) {
-            return source.answers(prompts.get(model).encode(draws), seconds);
+            List<Draw> encoded = prompts.get(model).encode(draws);
+            if (encoded.stream().anyMatch(source::isReplaced)) { replaced.add(model); }
+            return source.answers(encoded, seconds);
         }
     }
 

@@ -31,15 +31,12 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         ContestPrompts input = ContestPrompts.of(config, CompareStage.models(config).getFirst());
         String models = InputDigests.sha256(CompareStage.models(config).stream()
                 .map(model -> InputDigests.of(List.of(AnswerSampler.files(config, model))).toString()));
-        return run(input, Looks.read(settings(), models, settings().ratedAnswers() + input.more().size()));
-    }
-
-    private Optional<ContestVerdict> run(ContestPrompts input, Looks looks) {
+        Looks looks = Looks.read(settings(), models, settings().ratedAnswers() + input.more().size());
         long begun = System.nanoTime();
-        ContestAnswers writer = ContestAnswers.of(config, input, looks.ofSamples(), context);
-        List<Draw> draws = writer.draws();
-        List<Draw> rated = draws.stream().filter(writer::isRated).toList();
         List<AnswerSet> asked = settings().byPeople() ? new RatingFolder(settings().ratings()).asked() : List.of();
+        ContestAnswers writer = ContestAnswers.of(config, input, asked, context);
+        List<Draw> draws = writer.draws();
+        List<Draw> rated = draws.stream().filter(Draw::isDelivered).toList();
         double seconds = looks.extended() ? Double.POSITIVE_INFINITY : settings().seconds();
         if (!asked.isEmpty() && Double.isFinite(seconds)) { // another limit must not change people's prompts
             draws = draws.subList(0, asked.size() < rated.size()
@@ -49,11 +46,7 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         }
         Optional<List<Rater.Group>> written = writer.groups(draws, GENERATING * seconds);
         if (written.isEmpty()) { return Optional.empty(); }
-        List<Rater.Group> groups = select(written.get(), draws, writer::isRated);
-        if (looks.ofSamples() && !IntStream.range(0, Math.min(asked.size(), groups.size()))
-                .allMatch(i -> asked.get(i).item().id().equals(groups.get(i).set().item().id()))) {
-            return run(input, Looks.first(looks.models(), false, looks.limit())); // those ratings are of other models
-        }
+        List<Rater.Group> groups = select(written.get(), draws, Draw::isDelivered);
         looks.write(settings().out());
         Optional<ContestVerdict> result = rank(groups, select(written.get(), draws, draw -> !draw.isDelivered()), input,
                 looks)

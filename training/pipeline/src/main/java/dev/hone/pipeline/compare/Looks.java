@@ -10,28 +10,21 @@ import dev.hone.train.run.InputDigests;
  * The earlier results of a comparison. If it continues after a result, an ordinary interval would err too often.
  *
  * @param models a digest; other models begin a new comparison
- * @param ofSamples whether an earlier version of Hone has already given samples to people
  * @param limit the most answers that the user has asked for
  * @param extended whether the limit has risen after a result
  * @param counted a digest of the answers in the last result; empty before the first one
  * @param repeated whether the number of ratings can depend on a result
  */
-record Looks(String models, boolean ofSamples, int limit, boolean extended, String counted, boolean repeated) {
+record Looks(String models, int limit, boolean extended, String counted, boolean repeated) {
     private static final String FILE = "looks.json";
-
-    static Looks first(String models, boolean ofSamples, int limit) {
-        return new Looks(models, ofSamples, limit, false, "", false);
-    }
 
     static Looks read(CompareSettings settings, String models, int limit) {
         RatingFolder ratings = new RatingFolder(settings.ratings());
-        Looks last = Results.read(settings.out().resolve(FILE), Looks.class)
-                .orElseGet(() -> first(models, ratings.isAsked(), limit));
-        if (!last.models.equals(models)) { return first(models, false, limit); }
+        Looks last = Results.read(settings.out().resolve(FILE), Looks.class).filter(each -> each.models.equals(models))
+                .orElseGet(() -> new Looks(models, limit, false, "", false));
         boolean raised = limit > last.limit && !last.counted.isEmpty();
         if (raised && ratings.isAsked()) { ratings.reopen(); }
-        boolean ofSamples = last.ofSamples && settings.byPeople() && settings.answerTemperature().isEmpty();
-        return new Looks(models, ofSamples, limit, last.extended || raised, last.counted, last.repeated);
+        return new Looks(models, limit, last.extended || raised, last.counted, last.repeated);
     }
 
     /** People who leave answers open may have stopped because of the count. */
@@ -39,7 +32,7 @@ record Looks(String models, boolean ofSamples, int limit, boolean extended, Stri
         List<Ranking> done = rankings.stream().filter(each -> each.state() != Ranking.State.OPEN).toList();
         String now = InputDigests.sha256(done.stream().map(each -> each.set().item().id()));
         boolean again = !counted.isEmpty() && !counted.equals(now);
-        return new Looks(models, ofSamples, limit, extended, now, repeated || again || done.size() < rankings.size());
+        return new Looks(models, limit, extended, now, repeated || again || done.size() < rankings.size());
     }
 
     void write(Path folder) { Results.replace(folder.resolve(FILE), this); }

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+import dev.hone.stored.StoredAnswers;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -157,6 +158,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         private final Map<String, Stored> stored = new HashMap<>();
         private final SyncedLog log;
         private final String digest;
+        private final StoredAnswers converted;
         private final Sampling sampled;
         private final Sampling delivered;
         private Optional<RolloutEngine> engine = Optional.empty();
@@ -168,6 +170,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
             this.delivered = delivered.withSeed(settings.seed());
             this.files = files(sampler.config, model);
             this.digest = InputDigests.of(List.of(files)).toString();
+            this.converted = new StoredAnswers(sampler.folder, digest, sampler.config.toMap());
             this.log = owned.add(SyncedLog.open(sampler.folder.resolve(FILE), row -> {
                 Stored answer = JsonText.MAPPER.readerFor(Stored.class).readValue(row);
                 stored.put(answer.key(), answer);
@@ -212,11 +215,15 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         /** Whether this model has already answered a draw with these settings. */
         boolean has(Draw draw) { return !stored.isEmpty() && find(draw).isPresent(); }
 
+        /** Whether a sample stands for the delivered answer of a draw, because people have begun to rate it. */
+        public boolean isReplaced(Draw draw) {
+            return draw.isDelivered() && !stored.containsKey(key(draw)) && has(draw);
+        }
+
         private Optional<Stored> find(Draw draw) {
-            boolean asFormerly = !draw.isDelivered()
-                    && Stream.of(settings.topK(), settings.topP(), settings.minP()).allMatch(Optional::isEmpty);
-            return Optional.ofNullable(stored.get(key(draw)))
-                    .or(() -> Optional.of(draw).filter(_ -> asFormerly).map(this::formerKey).map(stored::get));
+            return Optional.ofNullable(stored.get(key(draw))).or(() -> converted
+                    .key(draw.prompt().index(), draw.prompt().ids(), draw.sample(), draw.isDelivered())
+                    .map(InputDigests::sha256).map(stored::get));
         }
 
         private Sampling sampling(Draw draw) { return draw.isDelivered() ? delivered : sampled; }
@@ -230,13 +237,6 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
             return InputDigests.sha256(Stream.concat(Stream.of(digest, settings.maxCompletionLength(),
                     settings.quantisation().name(), sampling.repetitionPenalty(), Arrays.toString(draw.prompt().ids())),
                     random).map(String::valueOf));
-        }
-
-        /** Earlier versions identified a prompt by its position. */
-        private String formerKey(Draw draw) {
-            return InputDigests.sha256(Stream.of(digest, settings.maxCompletionLength(), settings.temperature(),
-                    settings.seed(), settings.quantisation().name(), draw.prompt().index(), draw.sample(),
-                    Arrays.toString(draw.prompt().ids())).map(String::valueOf));
         }
 
         private RolloutEngine open() {
