@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
@@ -37,6 +38,14 @@ final class ClassRules {
         }
     }
 
+    /** Refuses a learning rate if the rules have chosen a run without steps. */
+    static void requireSteps(Map<String, Object> given, Map<String, Object> chosen) {
+        new Checks().require(!given.containsKey(SettingRules.RATE) || !"only".equals(chosen.get(HEAD)), HEAD, "nothing",
+                "first, because learning_rate is set", "With so few rows, Hone only fits the head, which needs no rate."
+                        + " Remove learning_rate, or set head_fit first to tune the encoder too.")
+                .done();
+    }
+
     /** A promise of accuracy needs more held-out rows than a verdict. */
     static int heldOutForPromise(int rows) { return Math.min(rows / 5, 1500); }
 
@@ -54,7 +63,7 @@ final class ClassRules {
                 .orElse(0);
         // Small data has no rows left to show that steps help. Without steps, a promise can use all rows.
         boolean few = run.task.facts() || run.task.rows() < (run.gives(PROMISE) ? 3000 : 500) || perClass < 50;
-        boolean wantsSteps = run.gives(String.join("|", SettingRules.RATE, SettingRules.EPOCHS, SettingRules.STEPS,
+        boolean wantsSteps = run.gives(String.join("|", SettingRules.EPOCHS, SettingRules.STEPS,
                 SettingRules.BATCH, SettingRules.MODE, LAYERS, "optim|lisa_.*|.*lora.*|label_smoothing"));
         return few && !wantsSteps && !readsPairs(run) ? "only" : "first";
     }

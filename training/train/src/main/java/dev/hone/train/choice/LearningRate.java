@@ -31,8 +31,7 @@ final class LearningRate {
 
     /** @param factor for the kind of data, relative to the rate for facts */
     static void choose(SettingRules run, double factor, double steps) {
-        boolean adam = run.given.getOrDefault("optim", "adamw").toString().contains("adam");
-        if (run.gives(SettingRules.RATE) || !adam || !run.mode().matches("full|q?lora")) { return; }
+        if (run.gives(SettingRules.RATE) || !run.usesAdam() || !run.mode().matches("full|q?lora")) { return; }
         double rate = factor * onFacts(run, steps) * Math.pow(relativeScale(run), run.isFull() ? 1 : LORA_EXPONENT);
         Optional<PublishedRates> published = PublishedRates.of(run);
         if (published.isPresent()) {

@@ -17,7 +17,7 @@ public final class MainSettings {
     private static final List<String> OF_METHOD = List.of("loss_type", "beta", "simpo_gamma", "kl_coef", "lmbda",
             "num_generations", "max_completion_length", "max_new_tokens", "temperature", "num_iterations");
     private static final List<String> OF_ADAPTER = List.of("train_mode", "lora_r", "lora_alpha", "lora_target_modules");
-    private static final double USUAL_LORA_RATE = 1e-4;
+    static final double USUAL_LORA_RATE = 1e-4;
     /** The rate of Tülu 3 for all weights. */
     private static final double LARGE_FULL_RATE = 5e-6;
     private static final List<String> ROWS = List.of("per_device_train_batch_size", "gradient_accumulation_steps");

@@ -131,6 +131,7 @@ public final class SettingChoice {
         ModelProfile profile = profile(config.get(ModelSettings.class), config.get(AdapterSettings.class), hardware,
                 otherModels(), given);
         SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict(), stage);
+        ClassRules.requireSteps(given, rules.settings());
         Map<String, Object> ofData = columns(task, given);
         Optional<RunEstimate> estimate = unlessRefused(() -> {
             RunPlan plan = plan(joined(rules.settings(), ofData));

@@ -201,6 +201,8 @@ final class SettingRules {
 
     boolean isFull() { return mode().equals("full"); }
 
+    boolean usesAdam() { return given.getOrDefault("optim", "adamw").toString().contains("adam"); }
+
     boolean gives(String pattern) { return given.keySet().stream().anyMatch(key -> key.matches(pattern)); }
 
     double number(String key, double otherwise) {

@@ -5,15 +5,17 @@ import static dev.hone.train.choice.SettingRules.MODE;
 import static dev.hone.train.choice.SettingRules.SHARDING;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Supervision;
 
 /** Chooses the weights that train, the form of the frozen ones, and whether a run saves an adapter or a whole model. */
 final class WeightRules {
-    /** Settings that a user means for all weights, unless another setting names an adapter. */
-    private static final List<String> OF_FULL_TRAINING = List.of(SettingRules.RATE, "optim", "optim_offload",
-            "optim_fused_backward", SHARDING, "num_layers_unfrozen", "lisa_activated_layers", "layerwise_lr_decay",
-            "freeze_vision_tower", "freeze_multi_modal_projector");
+    /** Settings that only full training has. */
+    private static final String OF_FULL_TRAINING = "num_layers_unfrozen|lisa_activated_layers";
+    /** Settings that a user usually means for all weights, unless another setting names an adapter. */
+    private static final List<String> FOR_FULL_TRAINING = List.of("optim", "optim_offload", "optim_fused_backward",
+            SHARDING, "freeze_vision_tower", "freeze_multi_modal_projector");
     /** An adapter has too little capacity for more demonstrations. */
     private static final int FULL_TRAINING_ROWS = 50_000;
     /** Bytes of a weight with its gradient, Adam's moments and a reference model, in float32. */
@@ -45,7 +47,12 @@ final class WeightRules {
         boolean prefersFull = !adapts && (model.encoder() || model.parameters() < SettingRules.TINY_PARAMETERS
                 || run.task.supervision() == Supervision.DEMONSTRATIONS && run.task.rows() >= FULL_TRAINING_ROWS);
         double full = FULL_BYTES * model.parameters();
-        if (!adapts && OF_FULL_TRAINING.stream().anyMatch(run::gives) || prefersFull && full <= room) { return; }
+        if (!adapts && run.gives(OF_FULL_TRAINING) || prefersFull && full <= room) { return; }
+        Optional<String> forFull = FOR_FULL_TRAINING.stream().filter(key -> !adapts && run.gives(key)).findFirst();
+        if (forFull.isPresent()) {
+            requireNoLoraRate(forFull.get());
+            return;
+        }
         boolean mayShard = SettingRules.isOpen(SHARDING, run.given.keySet());
         // Rehearsal and the verdict generate text, for which a device gathers all weights.
         if (prefersFull && !model.encoder() && mayShard && fitsSharded(full, room - model.frozenBytes())) {
@@ -58,6 +65,15 @@ final class WeightRules {
                 && (mayShard && run.stage.isEmpty() || "zero3".equals(run.given.get(SHARDING)));
         if (shards) { run.chosen.put(SHARDING, "zero3"); }
         run.chosen.put(MODE, !quantises && (fits || shards) ? "lora" : "qlora");
+    }
+
+    /** @param key the setting that suggests all weights, while the user's rate may be meant for an adapter */
+    private void requireNoLoraRate(String key) {
+        double rate = run.number(SettingRules.RATE, 0);
+        new Checks().require(rate < MainSettings.USUAL_LORA_RATE || !run.usesAdam() || model.encoder(), MODE, "nothing",
+                "lora or full", "learning_rate " + MainSettings.formatValue(rate) + " is usual for LoRA, but " + key
+                        + " selects all weights. Set train_mode to the one that you mean.")
+                .done();
     }
 
     private boolean fitsSharded(double bytes, double free) { return model.gpus() > 1 && bytes / model.gpus() <= free; }

@@ -182,7 +182,7 @@ final class AdapterChecks {
                 .require(learning.layerwiseLrDecay() == 1, "layerwise_lr_decay", learning.layerwiseLrDecay(),
                         "1 with train_mode " + mode(),
                         "The decay protects the pretrained lower layers. With an adapter they are frozen, and the"
-                                + " adapter is new in every layer.");
+                                + " adapter is new in every layer. Remove the decay, or set train_mode full.");
     }
 
     private String mode() { return adapter.trainMode().key(); }

@@ -25,14 +25,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
     private static final double SPOILED_PAIRS = 0.5;
     private static final double MOST_SPOILED_PAIRS = 4;
 
-    Advice advice() {
-        Advice advice = remedy().withinBudget(settings.run().timeBudget());
-        // hone train reads a rate without a setting of an adapter as a rate for all weights.
-        boolean newAdapter = settings.adapter().trainMode().ranked() && settings.formerAdapter().isEmpty();
-        return newAdapter && advice.changes().containsKey(RATE)
-                ? advice.with("lora_r", settings.adapter().loraR())
-                : advice;
-    }
+    Advice advice() { return remedy().withinBudget(settings.run().timeBudget()); }
 
     private Advice remedy() {
         if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) {

@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.objective.registry.Objectives;
@@ -76,6 +77,33 @@ class RecordedChoicesTest {
                             rows, List.of(), Optional.of(new ClassNames(columns, samples)))));
         }
         return cases;
+    }
+
+    @Test
+    void aRateChangesNoOtherChoice() {
+        for (Case each : Stream.of(12, 2500, 60_000).flatMap(rows -> cases(rows).stream()).toList()) {
+            Objectives.Entry method = Objectives.find(each.method()).orElseThrow();
+            MODELS.forEach((name, model) -> {
+                Function<Map<String, Object>, Map<String, Object>> others = given -> {
+                    Map<String, Object> chosen = SettingRules.choose(method, each.task(), model, given, true)
+                            .settings();
+                    chosen.remove("learning_rate");
+                    return chosen;
+                };
+                assertThat(List.of("learning_rate", "head_learning_rate", "layerwise_lr_decay"))
+                        .as("%s %s %s", each.method(), each.name(), name)
+                        .allSatisfy(
+                                key -> assertThat(others.apply(Map.of(key, 2e-4))).isEqualTo(others.apply(Map.of())));
+            });
+        }
+    }
+
+    @Test
+    void aRateForAHeadThatIsOnlyFittedIsRefused() {
+        Case texts = cases(12).stream().filter(each -> each.name().equals("texts")).findFirst().orElseThrow();
+        Map<String, Object> given = Map.of("learning_rate", 3e-5);
+        Map<String, Object> chosen = SettingRules.choose(texts.task(), MODELS.get("encoder"), given, true).settings();
+        assertThatThrownBy(() -> ClassRules.requireSteps(given, chosen)).hasMessageContaining("set head_fit first");
     }
 
     @Test

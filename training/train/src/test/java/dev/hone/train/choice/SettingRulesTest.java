@@ -100,7 +100,8 @@ class SettingRulesTest {
     void theUsersSettingsKeepTheirMeaning() {
         assertThat(
                 choose(SMALL, 200, AnswerForm.LONG, Map.of("learning_rate", 1e-5, "max_steps", 50, "eval_data", "a")))
-                .doesNotContainKeys("train_mode", "learning_rate", "num_train_epochs", "eval_split");
+                .containsEntry("train_mode", "lora")
+                .doesNotContainKeys("learning_rate", "num_train_epochs", "eval_split");
         assertThat(choose(SMALL, 200, AnswerForm.LONG, Map.of("train_mode", "lora")))
                 .doesNotContainKey("merge_adapter");
         assertThat(choose(SMALL, 200, AnswerForm.LONG, Map.of("optim", "sgd"))).doesNotContainKey("learning_rate");

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.config.Config;
@@ -172,12 +173,28 @@ class TrainingChoiceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--learning_rate 2e-4, true", "--learning_rate 2e-5, false",
-            "--learning_rate 2e-4 --train_mode full, false",
-            "--learning_rate 2e-4 --lora_r 8, false", "--optim adamw_8bit, false"})
+    @CsvSource({"--learning_rate 2e-4, false", "--learning_rate 2e-4 --num_layers_unfrozen 2, true",
+            "--learning_rate 2e-4 --train_mode full, false", "--learning_rate 2e-5 --optim adamw_8bit, false",
+            "--learning_rate 2e-4 --lora_r 8 --optim adamw_8bit, false", "--optim adamw_8bit, false"})
     void aRateForLoraOnAllWeightsGetsAWarning(String flags, boolean warns) throws IOException {
         List<String> words = words(SHORT_ROW, 8, flags);
         assertThat(MainSettings.loraRate(job(choose(words, 16, 100), words)).isPresent()).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--optim adamw_8bit", "--sharding zero2"})
+    void aRateForLoraWithASettingForAllWeightsIsRefused(String flags) throws IOException {
+        List<String> words = words(SHORT_ROW, 8, "--learning_rate 2e-4 " + flags);
+        assertThatThrownBy(() -> choose(words, 16, 100)).hasMessageContainingAll("train_mode", "usual for LoRA");
+    }
+
+    @Test
+    void aRunThatARateHadGivenAllWeightsResumesWithThem() throws IOException {
+        List<String> words = words(SHORT_ROW, 8, "--learning_rate 2e-4 --resume");
+        store("""
+                {"command": ["sft"], "configuration": {"learning_rate": 2e-4, "train_mode": "full"},
+                 "origins": {"learning_rate": "flag --learning_rate"}}""");
+        assertThat(job(choose(words, 16, 100), words).adapter().trainMode().adapts()).isFalse();
     }
 
     @Test
