@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.io.RowList;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -8,8 +9,6 @@ import dev.hone.text.data.Sample;
 /** Tests whether data are short English prose, which is all that the {@link RewardEncoder} reads well. */
 final class EncoderTexts {
     private static final int MEASURED = 1000;
-    /** About 300 of the encoder's 512 tokens. The rest is room for a policy's longer answers. */
-    private static final int MOST_CHARACTERS = 1200;
     private static final double NEARLY_ALL = 0.98;
     /** These are about a third of the words in English prose, and under a tenth in related languages. */
     private static final Set<String> FUNCTION_WORDS = Set.of(("the a an and or but of to in on at by for from with is"
@@ -25,7 +24,6 @@ final class EncoderTexts {
     private static final Predicate<String> ASKS_FOR_CODE = Pattern.compile("(?i)\\b(code|program|script|function|query"
             + "|regex|python|java|javascript|sql|json|xml|html|bash|calculate|solve|translate)\\b|\\d ?[+*/×] ?\\d")
             .asPredicate();
-    private static final double MOST_CODE = 0.1;
 
     private EncoderTexts() {}
 
@@ -44,13 +42,16 @@ final class EncoderTexts {
             return Optional.of("the rows have pictures, tools or reasoning");
         }
         if (usualLength(questions)
-                + (answers.isEmpty() ? MOST_CHARACTERS / 2 : usualLength(answers)) > MOST_CHARACTERS) {
+                + (answers.isEmpty()
+                        ? RlhfChoice.ENCODER_CHARACTERS.count() / 2
+                        : usualLength(answers)) > RlhfChoice.ENCODER_CHARACTERS.count()) {
             return Optional.of("the texts are long");
         }
-        if (answers.isEmpty() && share(questions, prompt -> CODE.or(ASKS_FOR_CODE).test(prompt.text())) > MOST_CODE) {
+        if (answers.isEmpty() && share(questions,
+                prompt -> CODE.or(ASKS_FOR_CODE).test(prompt.text())) > RlhfChoice.ENCODER_CODE.number()) {
             return Optional.of("the prompts may ask for code, formulas or a translation");
         }
-        if (share(answers, answer -> CODE.test(answer.text())) > MOST_CODE) {
+        if (share(answers, answer -> CODE.test(answer.text())) > RlhfChoice.ENCODER_CODE.number()) {
             return Optional.of("the answers have code or formulas");
         }
         boolean english = answers.isEmpty() ? areEnglishRequests(questions) : areEnglish(questions, answers);

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
@@ -50,8 +51,6 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     /** Of fewer prompts, none is held out. */
     private static final int LEAST_PROMPTS = 5;
     private static final double NEARLY_ALL = 0.99;
-    /** The largest share of the rows that is held out. A few prompts can have most of the pairs. */
-    private static final double MOST_HELD_OUT = 1.0 / 3;
 
     /**
      * @param settings with local paths instead of hub names
@@ -202,7 +201,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
             return enough ? (double) Task.heldOutOf(count) : 0;
         });
         if (split > 0 && settings.evalSplit().isEmpty()) {
-            DataSettings limit = data(settings, settings.preferences(), Map.of("eval_split", MOST_HELD_OUT));
+            DataSettings limit = data(settings, settings.preferences(),
+                    Map.of("eval_split", RlhfChoice.MOST_HELD_OUT.number()));
             return new HeldOutPrompts(rows, limit, prompts -> {
                 int independent = Math.min(count, prompts); // a pair of single answers takes two prompts
                 return (int) Math.rint((double) Task.heldOutPrompts(independent) * prompts / independent);
@@ -215,11 +215,13 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     /** Draws from the user's prompts, because the preferences can have other ones. */
     private static HeldOutPrompts heldOut(RlhfSettings settings, List<Sample> prompts) {
         DataSettings split = data(settings, settings.prompts(),
-                Map.of("eval_split", settings.evalSplit().orElse(prompts.size() < LEAST_PROMPTS ? 0 : MOST_HELD_OUT)));
+                Map.of("eval_split", settings.evalSplit()
+                        .orElse(prompts.size() < LEAST_PROMPTS ? 0 : RlhfChoice.MOST_HELD_OUT.number())));
         int forPeople = settings.byPeople() ? CompareStage.comparisons(true) : 0; // each prompt gives them one vote
         return new HeldOutPrompts(prompts, split, all -> settings.evalSplit().isPresent()
                 ? all
-                : Math.max(Task.heldOutPrompts(all), Math.min(forPeople, (int) (MOST_HELD_OUT * all))));
+                : Math.max(Task.heldOutPrompts(all),
+                        Math.min(forPeople, (int) (RlhfChoice.MOST_HELD_OUT.number() * all))));
     }
 
     private static void report(SingleAnswers.Paired singles, Consumer<String> notes) {

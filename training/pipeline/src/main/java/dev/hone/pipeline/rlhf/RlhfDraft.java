@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.ConfigException;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
@@ -22,9 +23,6 @@ import dev.hone.train.choice.TimeBudget;
  * @param notices about the choices
  */
 record RlhfDraft(PipelineFile.Content content, ChosenSettings chosen, List<Notice> notices, PipelineEstimate estimate) {
-    /** With this flag, the rules choose QLoRA. */
-    private static final Map<String, Object> QUANTISED = Map.of("quantisation", "nf4");
-
     /**
      * Drafts the pipeline of a task.
      *
@@ -32,7 +30,6 @@ record RlhfDraft(PipelineFile.Content content, ChosenSettings chosen, List<Notic
      * @param local has their folders
      */
     record Writer(RlhfSettings named, RlhfSettings local, RlhfData data, Overrides overrides, List<Stage> kinds) {
-        /** The stages share one base. So the first one quantises it, even if only a later one needs that. */
         RlhfDraft on(PipelineSite site) {
             RlhfDraft draft = attempt(overrides, site);
             Optional<PipelineEstimate.Shortfall> memory = draft.estimate.shortfalls().stream()
@@ -40,7 +37,7 @@ record RlhfDraft(PipelineFile.Content content, ChosenSettings chosen, List<Notic
             if (memory.isEmpty() || !draft.choosesLora()) { return draft; }
             RlhfDraft quantised;
             try {
-                quantised = attempt(overrides.with(QUANTISED), site);
+                quantised = attempt(overrides.with(RlhfChoice.settings(RlhfChoice.QUANTISATION)), site);
             } catch (ConfigException conflictsWithFlags) {
                 return draft;
             }

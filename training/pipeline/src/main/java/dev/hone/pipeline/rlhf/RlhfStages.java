@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
@@ -22,7 +23,7 @@ import dev.hone.train.task.TaskReader;
 
 /**
  * The stages of RLHF: SFT, one or more rounds, and the comparison that chooses the result. A round has ratings, a reward
- * model, its test, and reinforcement learning. {@link RlhfStage} has the rules for their settings.
+ * model, its test, and reinforcement learning. {@link RlhfChoice} has their chosen settings.
  *
  * @param named has the user's names of models
  * @param local has their folders
@@ -36,8 +37,6 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private static final String COST = "cost";
     private static final String GATE = "gate";
     private static final String COMPARE = CompareStage.NAME;
-    /** The limit of an answer if no preferred answers show their length. */
-    private static final int ANSWER_TOKENS = 256;
     /** The keys with which all stages sample like the policy. */
     private static final List<String> SAMPLING = List.of("max_completion_length", "max_length", "chat_template",
             "chat_template_kwargs", "system_prompt");
@@ -183,7 +182,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     private int answerTokens() {
         return named.maxCompletionLength().orElseGet(() -> data.longestAnswer() == 0
-                ? ANSWER_TOKENS
+                ? RlhfChoice.ANSWER_TOKENS.count()
                 : new RlhfStage.Policy(data.longestAnswer()).completionLength());
     }
 
@@ -198,7 +197,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     private StageDraft imitate(int round) {
-        StageDraft stage = stage(name(IMITATE, round)).model(start(round - 1)).set("eval_split", 0);
+        StageDraft stage = stage(name(IMITATE, round)).model(start(round - 1)).set(RlhfChoice.NO_SPLIT);
         if (data.plain()) { stage.plainText(); }
         return rated(stage, "data", RatingStage.PREFERRED, round, round)
                 .choose(new RlhfStage.Sft(named.answersPerRound() / 2));
@@ -227,9 +226,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         rated(stage.rows("data", StageRows.heldOut(StageRows.EARLIER)), "data", RatingStage.HELD_OUT, 1, round);
         rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
         costModel().ifPresent(model -> stage.costModel(model).rows("safety_data", StageRows.heldOut(StageRows.SAFETY)));
-        return (named.rater().isEmpty()
-                ? stage.set("fail_if_length_suffices", true)
-                : stage.set("fail_if_doubtful", false)).complete();
+        return stage.set(named.rater().isEmpty() ? RlhfChoice.FAIL_IF_LENGTH_SUFFICES : RlhfChoice.PASS_IF_DOUBTFUL)
+                .complete();
     }
 
     private StageDraft policy(int round) {
@@ -264,7 +262,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         } else {
             stage.set("rater", named.rater());
             rewardModel(rounds()).filter(_ -> !named.rater().equals(Rater.PEOPLE))
-                    .ifPresent(model -> stage.rewardModel(model).set("best_of", 6));
+                    .ifPresent(model -> stage.rewardModel(model).set(RlhfChoice.BEST_OF));
         }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
         stage.copy(List.of("penalise_copies"), policy);
@@ -281,7 +279,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     /** A stage in which models answer prompts. */
     private StageDraft sampling(String name, String prompts) {
-        StageDraft stage = stage(name).data(prompts).set("skip_bad_rows", true); // only long prompts are unusable
+        StageDraft stage = stage(name).data(prompts).set(RlhfChoice.SKIP_LONG_PROMPTS);
         if (named.dividesPrompts()) { stage.set("prompt_field", "prompt"); } // no column may join it a second time
         if (data.plain()) { stage.plainText(); }
         return stage;
@@ -295,8 +293,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         StageDraft stage = new StageDraft(name, kind, common,
                 flags(common.overrides(), name, kind, exists, ownTemplate));
         if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
-        if (name.matches(UNCHECKED)) { return stage.set("verdict", false); }
-        return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set("verdict_deferred", true) : stage;
+        if (name.matches(UNCHECKED)) { return stage.set(RlhfChoice.NO_VERDICT); }
+        return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set(RlhfChoice.DEFERRED_VERDICT) : stage;
     }
 
     private static Stage training(String method) { return new TrainingStage(Objectives.find(method).orElseThrow()); }

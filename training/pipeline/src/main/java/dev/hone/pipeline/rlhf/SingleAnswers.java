@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.io.RowList;
 import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Sample;
@@ -12,8 +13,6 @@ import dev.hone.text.encode.AnswerPrompt;
  */
 final class SingleAnswers {
     static final SingleAnswers NONE = new SingleAnswers(List.of(), new BitSet(), new BitSet());
-    /** An answer of the rarer side is in at most this many pairs, because a reward model would learn it by heart. */
-    private static final int MOST_USES = 4;
 
     private final List<Sample> rated;
     private final BitSet unpaired;
@@ -74,7 +73,7 @@ final class SingleAnswers {
         pools.forEach((pool, members) -> {
             List<Integer> better = pool.heldOut() ? side(members, 1, true) : completed(members, 1);
             List<Integer> worse = pool.heldOut() ? side(members, -1, true) : completed(members, -1);
-            int uses = pool.heldOut() ? 1 : MOST_USES;
+            int uses = pool.heldOut() ? 1 : RlhfChoice.MOST_USES.count();
             int count = Math.min(Math.max(better.size(), worse.size()), uses * Math.min(better.size(), worse.size()));
             for (int i = 0; i < count; i++) {
                 int chosen = better.get(i % better.size());

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
@@ -231,6 +232,11 @@ final class StageDraft {
     private StageDraft input(String key, Object value, Object standIn) {
         standIns.put(key, standIn);
         return set(key, value);
+    }
+
+    StageDraft set(RlhfChoice row) {
+        section.putAll(RlhfChoice.settings(row));
+        return this;
     }
 
     StageDraft set(String key, Object value) {

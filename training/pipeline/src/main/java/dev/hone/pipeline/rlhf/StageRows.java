@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.io.RowList;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.RatingStage;
@@ -31,7 +32,6 @@ public final class StageRows {
     private static final String HELD_OUT = "-held-out";
     /** A written prompt already contains these columns. */
     private static final Pattern IN_PROMPT = Pattern.compile("(?i)system(_prompt|_message)?|(chat_)?history|images?");
-    private static final int MOST_EVALUATED = 500;
 
     private final Path folder;
     private final RowGroups groups;
@@ -107,16 +107,16 @@ public final class StageRows {
         return written;
     }
 
-    /** The policy answers these prompts in each evaluation, so their number is limited. */
     private List<Sample> evaluated(List<Sample> prompts) {
+        int most = RlhfChoice.MOST_EVALUATED.count();
         List<Sample> held = prompts.stream().filter(heldOut::contains).toList();
-        if (held.size() <= MOST_EVALUATED) { return held; }
+        if (held.size() <= most) { return held; }
         Predicate<Sample> stays = row -> evaluatedBefore.contains(PromptGroups.digest(row.prompt()));
         List<Sample> kept = held.stream().filter(stays).toList();
-        return kept.size() >= MOST_EVALUATED
+        return kept.size() >= most
                 ? kept
                 : Preferences.both(kept,
-                        RowList.spaced(held.stream().filter(stays.negate()).toList(), MOST_EVALUATED - kept.size()));
+                        RowList.spaced(held.stream().filter(stays.negate()).toList(), most - kept.size()));
     }
 
     /** If too many prompts are held out to evaluate all, these stay, because they can have ratings. */

@@ -14,23 +14,8 @@ final class OnlineRules {
     /** The completions of a step, and the least steps. */
     private static final int COMPLETIONS = 32;
     private static final int LEAST_STEPS = 32;
-    /** The steps of a stage of RLHF on a CPU, without and with validation. */
-    private static final int STAGE_STEPS = 24;
-    private static final int VALIDATED_STEPS = 72;
-    private static final int VALIDATION_PROMPTS = 64;
-    /** The steps between two validations, unless the run would then have more than the most validations. */
-    private static final int VALIDATION_INTERVAL = 12;
-    private static final int MOST_VALIDATIONS = 20;
-    /** The validations without a new best reward that end a run. */
-    private static final int PATIENCE = 3;
-    /** Measured on long runs: twice the KL divergence must bring this share of further gain. */
-    private static final double KL_DISCOUNT = 0.15;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
-    /** Measured: with a weaker penalty, a policy that knows its task loses what its reward model does not know. */
-    private static final double STAGE_BETA = 0.6;
-    /** Measured: a policy with more nats per token gains most with a weaker penalty. */
-    private static final double SURE_ENTROPY = 0.325;
     private static final int USUAL_GROUP = 8; // as in TRL's recipes
 
     private OnlineRules() {}
@@ -47,7 +32,7 @@ final class OnlineRules {
         int steps = usualSteps(run, run.rows / prompts, learned);
         run.chosen.putAll(Map.of(SettingRules.BATCH, prompts * group, "stop_on_collapse", true));
         if (validates(run)) {
-            steps = Math.max(steps, VALIDATED_STEPS);
+            steps = Math.max(steps, RlhfChoice.VALIDATED_STEPS.count());
             validation(run, steps);
         } else {
             length(run, steps, group);
@@ -66,10 +51,11 @@ final class OnlineRules {
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
         if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()) {
             if (!run.gives("beta|environment")) {
-                run.chosen.putAll(Map.of("beta", STAGE_BETA, "beta_entropy", SURE_ENTROPY));
+                run.chosen.putAll(RlhfChoice.settings(RlhfChoice.BETA, RlhfChoice.BETA_ENTROPY));
             }
-            // Measured on a CPU, where the training takes half of a step.
-            if (run.model.gpus() == 0 && group >= USUAL_GROUP) { run.chosen.put("trained_generations", group / 2); }
+            if (run.model.gpus() == 0 && group >= USUAL_GROUP) {
+                run.chosen.put("trained_generations", (int) (group * RlhfChoice.TRAINED_SHARE.number()));
+            }
         }
     }
 
@@ -79,19 +65,22 @@ final class OnlineRules {
      */
     private static boolean validates(SettingRules run) {
         return run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()
-                && run.number("validation_prompts", VALIDATION_PROMPTS) > 0
+                && run.number("validation_prompts", RlhfChoice.VALIDATION_PROMPTS.count()) > 0
                 && !run.gives("max_steps|num_train_epochs|time_budget|eval_(strategy|questions)|metric_for_best_model"
                         + "|cost_model|environment");
     }
 
-    /** The mean reward of few prompts is too noisy to end a run, and so are validations in quick succession. */
     private static void validation(SettingRules run, int steps) {
-        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "validation_prompts", VALIDATION_PROMPTS, "eval_steps",
-                Math.max(VALIDATION_INTERVAL, Math.ceilDiv(steps, MOST_VALIDATIONS)), SettingRules.BEST, true));
-        if (steps > VALIDATED_STEPS) { run.chosen.put("kl_discount", KL_DISCOUNT); }
-        double prompts = Math.min(run.rows, run.number("validation_prompts", VALIDATION_PROMPTS));
-        if (prompts >= VALIDATION_PROMPTS && !run.gives("eval_steps")) {
-            run.chosen.put("early_stopping_patience", PATIENCE);
+        int interval = Math.max(RlhfChoice.VALIDATION_INTERVAL.count(),
+                Math.ceilDiv(steps, RlhfChoice.MOST_VALIDATIONS.count()));
+        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", interval, SettingRules.BEST, true));
+        run.chosen.putAll(RlhfChoice.settings(RlhfChoice.VALIDATION_PROMPTS));
+        if (steps > RlhfChoice.VALIDATED_STEPS.count()) {
+            run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT));
+        }
+        int enough = RlhfChoice.VALIDATION_PROMPTS.count();
+        if (Math.min(run.rows, run.number("validation_prompts", enough)) >= enough && !run.gives("eval_steps")) {
+            run.chosen.putAll(RlhfChoice.settings(RlhfChoice.PATIENCE));
         }
     }
 
@@ -111,7 +100,7 @@ final class OnlineRules {
     private static void length(SettingRules run, int usual, int group) {
         boolean brief = run.stage.isPresent() && run.model.gpus() == 0;
         double completions = run.rowsPerStep();
-        int steps = brief ? STAGE_STEPS : usual;
+        int steps = brief ? RlhfChoice.STEPS.count() : usual;
         if (run.gives(TimeBudget.KEY)) { steps = Math.max(steps, (int) (run.rows / completions * group)); }
         if (run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isPresent()) {
             steps = Math.max(1, (int) (policy.completions().getAsInt() / completions));

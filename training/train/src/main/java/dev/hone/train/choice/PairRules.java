@@ -23,12 +23,12 @@ final class PairRules {
         int epochs = run.toSee(run.task.supervision() == Supervision.PAIRS ? 1000 : 2000, 3);
         if (method.kind() == MethodKind.REWARD_MODEL) {
             // A reward model writes no text, so it bears a higher rate. The share is measured in docs/results.md.
-            run.schedule(batch, epochs, run.stage.isPresent() && run.model.encoder() ? 0.65 : 0.5);
+            run.schedule(batch, epochs,
+                    run.stage.isPresent() && run.model.encoder() ? RlhfChoice.ENCODER_RATE.number() : 0.5);
             if (method.type() != CostModel.class) { // made-up answers have no safety labels
                 run.chosen.put("spoiled_pairs", 0.5);
-                // Without these pairs, a policy learns claims that its reward model likes in any answer.
                 if (run.stage.isPresent()) {
-                    run.chosen.putAll(Map.of("similar_prompt_pairs", 0.5, "detail_pairs", 1.25));
+                    run.chosen.putAll(RlhfChoice.settings(RlhfChoice.SIMILAR_PROMPT_PAIRS, RlhfChoice.DETAIL_PAIRS));
                 }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
