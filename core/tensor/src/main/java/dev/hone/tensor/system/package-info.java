@@ -1,4 +1,4 @@
-/** Facts about the operating system, the processor and the JVM. This package needs no libtorch. */
+/** Facts about the operating system, the processor and the JVM, and isolated processes. This package needs no libtorch. */
 @NullMarked
 package dev.hone.tensor.system;
 

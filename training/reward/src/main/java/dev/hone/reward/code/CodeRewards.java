@@ -14,8 +14,8 @@ public final class CodeRewards {
             + " {COLUMN} by texts of the row. Empty = only the code.";
     private static final String BUILD = "Command that compiles or checks {file}. Default: that of the language.";
     private static final String COMMAND = "Command that runs {file}. Default: that of the language.";
-    private static final String SANDBOX = "Command prefix for isolation, such as docker run … IMAGE. {folder}, {memory}"
-            + " and {seconds} are replaced. Empty = no isolation.";
+    private static final String SANDBOX = "Empty = isolated from files, network and other processes; none = not"
+            + " isolated; or a command prefix such as docker run … IMAGE, with {folder}, {memory} and {seconds}.";
     private static final String CLASS_PATH = "Class path for Java.";
     private static final String TIME = "CPU time limit for one run in seconds; the wall-clock limit is three times as"
             + " long.";
@@ -38,7 +38,7 @@ public final class CodeRewards {
     }
 
     private static void check(String language, String build, String command, String frame, boolean runs) {
-        boolean known = language.equalsIgnoreCase("java") || !Language.of(CodeSettings.of(language)).run().isEmpty();
+        boolean known = language.equalsIgnoreCase("java") || !Language.Commands.of(language).run().isEmpty();
         new Checks().require(known || !(runs ? command : build).isEmpty(), "language", language,
                 "java, python, javascript, c or cpp, or another name with " + (runs ? "command" : "build"), "")
                 .require(!language.equalsIgnoreCase("java") || build.isEmpty() && command.isEmpty(), "command",
@@ -56,6 +56,8 @@ public final class CodeRewards {
             String frame,
             @Setting(doc = BUILD)
             String build,
+            @Setting(doc = SANDBOX)
+            String sandbox,
             @Setting(doc = CLASS_PATH)
             String classPath,
             @Setting(value = "5", above = 0, doc = TIME)
@@ -64,11 +66,17 @@ public final class CodeRewards {
             int memory,
             @Setting(value = "0", min = 0, doc = PARALLEL)
             int parallel) implements RewardSpec {
-        public Compiles { check(language, build, "", frame, false); }
+        public Compiles {
+            check(language, build, "", frame, false);
+            new Checks().require(!language.equalsIgnoreCase("java") || Sandbox.prefix(sandbox).isEmpty(), "sandbox",
+                    sandbox, "nothing or none for java, which has a built-in compiler").done();
+        }
+
+        @Override public void requireAvailable() { Sandbox.require(sandbox); }
 
         @Override public RewardFunction open() {
             ProgramLimits most = ProgramLimits.DEFAULT;
-            return reward(new CodeSettings(language, build, "", "", classPath,
+            return reward(new CodeSettings(language, build, "", sandbox, classPath,
                     limits(time, memory, most.outputKb(), most.processes(), most.diskMb())), frame, parallel,
                     CodeReward::compiled);
         }
@@ -102,6 +110,8 @@ public final class CodeRewards {
             @Setting(value = "0", min = 0, doc = PARALLEL)
             int parallel) implements RewardSpec {
         public Runs { check(language, build, command, frame, true); }
+
+        @Override public void requireAvailable() { Sandbox.require(sandbox); }
 
         @Override public RewardFunction open() {
             return reward(new CodeSettings(language, build, command, sandbox, classPath,
@@ -142,6 +152,8 @@ public final class CodeRewards {
             @Setting(value = "0", min = 0, doc = PARALLEL)
             int parallel) implements RewardSpec {
         public PassesTests { check(language, build, command, frame, true); }
+
+        @Override public void requireAvailable() { Sandbox.require(sandbox); }
 
         @Override public RewardFunction open() {
             return reward(new CodeSettings(language, build, command, sandbox, classPath,

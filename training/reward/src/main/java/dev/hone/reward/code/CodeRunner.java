@@ -6,7 +6,7 @@ import dev.hone.reward.code.Toolchain.Use;
 import dev.hone.text.template.ReplyFormat;
 
 /**
- * Compiles and runs programs that a model has written, in processes with limits. Thread-safe.
+ * Compiles and runs programs that a model has written, in isolated processes with limits. Thread-safe.
  *
  * <pre>{@code
  * try (CodeRunner java = CodeRunner.of("java")) {
@@ -20,20 +20,28 @@ import dev.hone.text.template.ReplyFormat;
 public final class CodeRunner implements AutoCloseable {
     /** Maximum number of results in {@link #emptyResults}. */
     private static final int KEPT = 1000;
+    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|EACCES");
 
     private final CodeSettings settings;
+    private final Map<String, String> environment;
     private final Toolchain toolchain;
+    private final ProgramRunner runner;
     /** Results of the sample program. */
     private final Map<Use, ProgramResult> samples = new EnumMap<>(Use.class);
     /** Results of programs without an answer, by their source and test. */
     private final SequencedMap<List<String>, Supplier<ProgramResult>> emptyResults = new LinkedHashMap<>();
     private boolean pipeWorks;
 
-    public CodeRunner(CodeSettings settings) {
+    /** @throws dev.hone.config.ConfigException if the settings ask for isolation, and this machine has none */
+    public CodeRunner(CodeSettings settings) { this(settings, System.getenv()); }
+
+    CodeRunner(CodeSettings settings, Map<String, String> environment) {
         this.settings = settings;
+        this.environment = environment;
         this.toolchain = settings.language().equalsIgnoreCase("java")
-                ? new JavaLanguage(settings)
-                : Language.of(settings);
+                ? new JavaLanguage(settings, environment)
+                : Language.of(settings, environment);
+        this.runner = toolchain.runner();
     }
 
     /** For a language with its own commands and the default limits. */
@@ -77,7 +85,7 @@ public final class CodeRunner implements AutoCloseable {
             if (!built.result().succeeded()) { return List.of(built.result()); }
             List<ProgramResult> results = new ArrayList<>();
             for (String input : inputs) {
-                results.add(ProgramRunner.run(built.command(), work, input, settings.limits()));
+                results.add(runner.run(built.command(), work, input));
                 if (results.getLast().end() != ProgramResult.End.EXITED) { break; }
             }
             return results;
@@ -99,7 +107,8 @@ public final class CodeRunner implements AutoCloseable {
 
     /** A sandbox that does not pass on standard input would fail every answer. */
     private synchronized void requirePipe() {
-        if (pipeWorks || !toolchain.marks() || settings.sandbox().isEmpty() && settings.command().isEmpty()) { return; }
+        boolean builtIn = Sandbox.prefix(settings.sandbox()).isEmpty() && settings.command().isEmpty();
+        if (pipeWorks || !toolchain.marks() || builtIn) { return; }
         ProgramResult result = tested("", "");
         pipeWorks = result.succeeded();
         if (!pipeWorks) {
@@ -113,9 +122,8 @@ public final class CodeRunner implements AutoCloseable {
         try (WorkFolder work = WorkFolder.create()) {
             Built built = toolchain.buildTests(source, tests, work);
             if (!built.result().succeeded()) { return built.result(); }
-            if (!toolchain.marks()) { return ProgramRunner.run(built.command(), work, "", settings.limits()); }
-            ProgramResult result = ProgramRunner.runPiped(built.command(), work, mark + "\n" + tests,
-                    settings.limits());
+            if (!toolchain.marks()) { return runner.run(built.command(), work, ""); }
+            ProgramResult result = runner.runPiped(built.command(), work, mark + "\n" + tests);
             return !result.succeeded() || result.output().contains(mark)
                     ? result
                     : new ProgramResult(result.end(), 1, result.output(), "the program ended before its tests did");
@@ -168,19 +176,37 @@ public final class CodeRunner implements AutoCloseable {
 
     /** Runs a correct program first, because a broken toolchain must not lower an answer's reward. */
     private synchronized void requireSample(Use use) {
-        if (toolchain.sample().isEmpty()) { return; }
-        ProgramResult result = samples.computeIfAbsent(use, any -> {
-            try (WorkFolder work = WorkFolder.create()) {
-                Built built = toolchain.build(toolchain.sample(), use, work);
-                return built.result().succeeded() && use != Use.COMPILE
-                        ? ProgramRunner.run(built.command(), work, "", settings.limits())
-                        : built.result();
-            }
-        });
-        if (!result.succeeded()) {
-            if (result.end() == ProgramResult.End.TIME) { samples.remove(use); } // a busy machine can recover
-            throw new UnavailableException("this machine cannot run " + toolchain.labels().getFirst()
-                    + " programs: a correct test program ended with " + describe(result));
+        boolean known = !toolchain.sample().isEmpty();
+        if (!known && !(toolchain instanceof Language && runner.sandbox().isolates())) { return; }
+        ProgramResult result = samples.computeIfAbsent(use, known ? this::sample : this::emptyProgram);
+        if (result.succeeded()) { return; }
+        if (result.end() == ProgramResult.End.TIME) { samples.remove(use); } // a busy machine can recover
+        throw new UnavailableException("this machine cannot run " + toolchain.labels().getFirst() + " programs: "
+                + (known ? "a correct test program" : "an empty program") + " ended with " + describe(result)
+                + (runner.sandbox().isolates()
+                        ? ". If the sandbox hides files of the toolchain, name their folders in " + ToolFolders.MORE
+                        : ""));
+    }
+
+    private ProgramResult sample(Use use) {
+        try (WorkFolder work = WorkFolder.create()) {
+            Built built = toolchain.build(toolchain.sample(), use, work);
+            return built.result().succeeded() && use != Use.COMPILE
+                    ? runner.run(built.command(), work, "")
+                    : built.result();
+        }
+    }
+
+    /** In an unknown language, an empty program may fail. But it must not fail because of the isolation. */
+    private ProgramResult emptyProgram(Use use) {
+        ProgramResult isolated = sample(use);
+        if (isolated.succeeded()) { return isolated; }
+        try (CodeRunner plain = new CodeRunner(new CodeSettings(settings.language(), settings.build(),
+                settings.command(), Sandbox.NONE, "", settings.limits()), environment)) {
+            ProgramResult expected = plain.sample(use);
+            boolean same = isolated.status() == expected.status()
+                    && DENIED.matcher(isolated.errors()).find() == DENIED.matcher(expected.errors()).find();
+            return same ? Built.GOOD : isolated;
         }
     }
 

@@ -8,7 +8,8 @@ import module java.base;
  * @param language {@code java}, {@code python}, {@code javascript}, {@code c}, {@code cpp}, or another name with commands
  * @param build command that compiles {@code {file}}; empty = that of the language
  * @param command command that runs {@code {file}}, or the output of {@code build}; empty = that of the language
- * @param sandbox words before each command that runs a program, such as {@code docker run … IMAGE}; can be empty
+ * @param sandbox empty = isolated from files, network and other processes; {@code none} = not isolated; or words before
+ *         each command, such as {@code docker run … IMAGE}
  * @param classPath further classes for Java
  * @param limits of each run
  */

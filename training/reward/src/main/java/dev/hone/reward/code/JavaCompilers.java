@@ -1,7 +1,6 @@
 package dev.hone.reward.code;
 
 import module java.base;
-import dev.hone.tensor.system.JvmOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles Java sources in separate processes, which are kept for the next sources. */
@@ -13,6 +12,7 @@ final class JavaCompilers implements AutoCloseable {
     private static final int KEPT = 500;
 
     private final Duration time;
+    private final Sandbox sandbox;
     private final List<String> command;
     private final WorkFolder folder;
     private final Queue<Compiler> idle = new ConcurrentLinkedQueue<>();
@@ -53,20 +53,21 @@ final class JavaCompilers implements AutoCloseable {
     record Answer(Optional<Compiled> compiled, String errors, boolean late) {}
 
     /**
-     * @param time for one request
+     * @param limits of one request
      * @param classPath of the sources; can be empty
      */
-    JavaCompilers(Duration time, int memoryMb, String classPath) {
-        this.time = time;
+    JavaCompilers(ProgramLimits limits, String classPath, Sandbox sandbox) {
+        this.time = limits.time();
+        this.sandbox = sandbox;
         this.folder = WorkFolder.create();
         copyMainClass();
-        this.command = List.of(JAVA.toString(), "-Xmx" + memoryMb + "m", "-XX:+UseSerialGC",
+        this.command = List.of(JAVA.toString(), "-Xmx" + limits.memoryMb() + "m", "-XX:+UseSerialGC",
                 "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError",
                 // the optimising compiler begins ten times later, so that it does not slow down a short run
                 "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
                 "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",
                 "-cp", folder.program().toString(), CompilerMain.class.getName(), "--class-path",
-                classPath.isEmpty() ? folder.root().resolve("none").toString() : classPath);
+                classPath.isEmpty() ? folder.program().resolve("none").toString() : classPath);
     }
 
     /** Hone can be inside of another program's archive, which a new process could not read. */
@@ -118,12 +119,8 @@ final class JavaCompilers implements AutoCloseable {
         private final DataInputStream in;
 
         Compiler() {
-            ProcessBuilder builder = new ProcessBuilder(command).directory(folder.root().toFile())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD);
-            // an agent or a log would write between the answers
-            builder.environment().keySet().removeAll(JvmOptions.VARIABLES);
             try {
-                process = builder.start();
+                process = sandbox.start(sandbox.builder(command, folder).redirectError(ProcessBuilder.Redirect.DISCARD));
             } catch (IOException e) {
                 throw new UnavailableException("Java cannot be started: " + e.getMessage(), e);
             }

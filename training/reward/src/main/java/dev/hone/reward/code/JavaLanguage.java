@@ -15,18 +15,30 @@ final class JavaLanguage implements Toolchain {
     private static final String ENTRY = "tests_" + Long.toHexString(new SecureRandom().nextLong());
 
     private final CodeSettings settings;
+    private final ProgramRunner runner;
     private final JavaCompilers compilers;
 
-    JavaLanguage(CodeSettings settings) {
+    JavaLanguage(CodeSettings settings, Map<String, String> environment) {
         this.settings = settings;
-        this.compilers = new JavaCompilers(settings.limits().time(), settings.limits().memoryMb(),
-                settings.classPath());
+        List<Path> readable = Stream.concat(Stream.of(System.getProperty("java.home")),
+                Arrays.stream(settings.classPath().split(File.pathSeparator))).filter(entry -> !entry.isEmpty())
+                .map(entry -> Path.of(entry.replaceFirst("\\*$", ""))).filter(Path::isAbsolute).toList();
+        this.runner = new ProgramRunner(new Sandbox(settings.sandbox(), "", readable, environment), settings.limits());
+        // the compiler stays for many programs, so it cannot run behind a prefix, which limits the time
+        Sandbox ofCompiler = hasPrefix() && Sandbox.isAvailable()
+                ? new Sandbox("", "", readable, environment)
+                : runner.sandbox();
+        this.compilers = new JavaCompilers(settings.limits(), settings.classPath(), ofCompiler);
     }
+
+    private boolean hasPrefix() { return !Sandbox.prefix(settings.sandbox()).isEmpty(); }
+
+    @Override public ProgramRunner runner() { return runner; }
 
     @Override public List<String> labels() { return List.of("java"); }
 
-    /** Without a sandbox the compiler has shown already that Java runs here. */
-    @Override public String sample() { return settings.sandbox().isEmpty() ? "" : "void main() {}"; }
+    /** Without a prefix the compiler has shown already that Java runs here. */
+    @Override public String sample() { return hasPrefix() ? "void main() {}" : ""; }
 
     @Override public Built build(String source, Use use, WorkFolder work) {
         JavaCompilers.Answer answer = compile(source);

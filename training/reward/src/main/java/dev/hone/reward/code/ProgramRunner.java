@@ -5,16 +5,8 @@ import dev.hone.reward.code.ProgramResult.End;
 import java.lang.ProcessBuilder.Redirect;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs commands with {@link ProgramLimits}. The program gets its own folder and few environment variables. It can still
- * read all files of the user and use the network, unless the command isolates it.
- */
-final class ProgramRunner {
-    /** Variables that programs need. Without a sandbox, a program can still read Hone's others in {@code /proc}. */
-    private static final Set<String> VARIABLES = Set.of("PATH", "HOME", "USER", "LANG", "LC_ALL", "SystemRoot",
-            "ComSpec",
-            "PATHEXT", "JAVA_HOME", "VIRTUAL_ENV", "CONDA_PREFIX", "PYENV_ROOT", "PYTHONPATH", "DOCKER_HOST",
-            "XDG_RUNTIME_DIR");
+/** Runs commands in a {@link Sandbox}, with {@link ProgramLimits}. */
+record ProgramRunner(Sandbox sandbox, ProgramLimits limits) {
     /**
      * The system's own limits end a program even if Hone is gone: CPU time, size of a file, memory of a process. macOS
      * rejects the last one.
@@ -35,14 +27,8 @@ final class ProgramRunner {
     /** The checks take at most this part of a processor. */
     private static final int CHECKS = 10;
 
-    private ProgramRunner() {}
-
     /** Searches an executable file on the path. */
-    static Optional<String> find(String name) {
-        return Arrays.stream(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
-                .filter(folder -> !folder.isEmpty()).map(folder -> Path.of(folder, name)).filter(Files::isExecutable)
-                .filter(Files::isRegularFile).map(Path::toString).findFirst();
-    }
+    static Optional<String> find(String name) { return ToolFolders.find(name, System.getenv()).map(Path::toString); }
 
     /**
      * Runs a command until it ends or exceeds a limit. All its processes have ended afterwards.
@@ -52,29 +38,24 @@ final class ProgramRunner {
      * @throws UnavailableException if the command cannot be started
      * @throws CancellationException if this thread is interrupted
      */
-    static ProgramResult run(List<String> command, WorkFolder work, String input, ProgramLimits limits) {
-        return run(command, work, Redirect.from(work.write("input", input).toFile()), "", limits);
+    ProgramResult run(List<String> command, WorkFolder work, String input) {
+        return run(command, work, Redirect.from(work.write("input", input).toFile()), "");
     }
 
     /** Like {@link #run}, but the input comes from a pipe, so that the program can read it only once. */
-    static ProgramResult runPiped(List<String> command, WorkFolder work, String input, ProgramLimits limits) {
-        return run(command, work, Redirect.PIPE, input, limits);
+    ProgramResult runPiped(List<String> command, WorkFolder work, String input) {
+        return run(command, work, Redirect.PIPE, input);
     }
 
-    private static ProgramResult run(List<String> command, WorkFolder work, Redirect input, String piped,
-            ProgramLimits limits) {
+    private ProgramResult run(List<String> command, WorkFolder work, Redirect input, String piped) {
         requireCommand(command.getFirst(), work);
         String mark = UUID.randomUUID().toString();
-        ProcessBuilder builder = new ProcessBuilder(limited(command, limits)).directory(work.program().toFile())
-                .redirectInput(input).redirectOutput(work.output().toFile())
-                .redirectError(work.errors().toFile());
-        Map<String, String> variables = builder.environment();
-        variables.keySet().retainAll(VARIABLES);
-        variables.put(ProcessTree.MARK, mark);
-        variables.put("TMPDIR", work.program().toString());
+        ProcessBuilder builder = sandbox.builder(limited(command), work).redirectInput(input)
+                .redirectOutput(work.output().toFile()).redirectError(work.errors().toFile());
+        builder.environment().put(ProcessTree.MARK, mark);
         Process process;
         try {
-            process = builder.start();
+            process = sandbox.start(builder);
         } catch (IOException e) {
             throw new UnavailableException("the program " + command.getFirst() + " cannot be started: "
                     + e.getMessage(), e);
@@ -82,7 +63,7 @@ final class ProgramRunner {
         if (input == Redirect.PIPE) { Thread.ofPlatform().daemon().start(() -> send(process, piped)); }
         End end;
         try (ProcessTree tree = new ProcessTree(process, mark)) {
-            end = await(process, tree, work, limits);
+            end = await(process, tree, work);
         }
         int most = limits.outputKb() * KB;
         String output = start(work.output(), most);
@@ -107,17 +88,18 @@ final class ProgramRunner {
     }
 
     /** The shell would only give an exit code, which a program can have, too. */
-    private static void requireCommand(String name, WorkFolder work) {
+    private void requireCommand(String name, WorkFolder work) {
         if (!Files.isExecutable(SHELL)) { return; }
         boolean path = name.contains("/") || name.contains(File.separator);
-        if (path ? !Files.exists(work.program().resolve(name)) : find(name).isEmpty()) {
+        if (path ? !Files.exists(work.program().resolve(name)) : !sandbox.finds(name)) {
             throw new UnavailableException("the command " + name + " was not found" + (path ? "" : " on the PATH"));
         }
     }
 
-    private static List<String> limited(List<String> command, ProgramLimits limits) {
+    private List<String> limited(List<String> command) {
         if (!Files.isExecutable(SHELL)) { return command; }
-        List<String> words = new ArrayList<>(NEW_SESSION.map(List::of).orElse(List.of()));
+        List<String> words = new ArrayList<>();
+        if (!sandbox.isolates()) { NEW_SESSION.ifPresent(words::add); } // an isolated process has its own session
         long seconds = limits.time().toSeconds() + 2;
         words.addAll(List.of(SHELL.toString(), "-c", LIMITED, "sh", Long.toString(seconds),
                 Long.toString((long) limits.diskMb() * MB / FILE_BLOCK),
@@ -126,7 +108,7 @@ final class ProgramRunner {
         return words;
     }
 
-    private static End await(Process process, ProcessTree tree, WorkFolder work, ProgramLimits limits) {
+    private End await(Process process, ProcessTree tree, WorkFolder work) {
         long pause = SHORTEST_PAUSE;
         long waited = 0;
         long last = System.nanoTime();
@@ -135,11 +117,11 @@ final class ProgramRunner {
                 long now = System.nanoTime();
                 waited += Math.min(now - last, 2 * pause); // more has passed if the whole machine stood still
                 last = now;
-                End exceeded = waited > WAIT * limits.time().toNanos() ? End.TIME : exceeded(tree, work, limits);
+                End exceeded = waited > WAIT * limits.time().toNanos() ? End.TIME : exceeded(tree, work);
                 if (exceeded != null) { return exceeded; }
                 pause = Math.max(SHORTEST_PAUSE, CHECKS * (System.nanoTime() - now));
             }
-            return Objects.requireNonNullElse(exceeded(work, limits), End.EXITED);
+            return Objects.requireNonNullElse(exceeded(work), End.EXITED);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted while a program runs");
@@ -147,16 +129,16 @@ final class ProgramRunner {
     }
 
     /** The first exceeded limit; null if there is none. */
-    private static @Nullable End exceeded(ProcessTree tree, WorkFolder work, ProgramLimits limits) {
+    private @Nullable End exceeded(ProcessTree tree, WorkFolder work) {
         ProcessTree.Load load = tree.load();
         if (load.time().compareTo(limits.time()) > 0) { return End.TIME; }
         if (load.processes() > limits.processes()) { return End.PROCESSES; }
         if (load.bytes() > (long) limits.memoryMb() * MB) { return End.MEMORY; }
-        return exceeded(work, limits);
+        return exceeded(work);
     }
 
     /** The exceeded limit of its files; null if there is none. */
-    private static @Nullable End exceeded(WorkFolder work, ProgramLimits limits) {
+    private @Nullable End exceeded(WorkFolder work) {
         if (work.output().toFile().length() + work.errors().toFile().length() > (long) limits.outputKb() * KB) {
             return End.OUTPUT;
         }

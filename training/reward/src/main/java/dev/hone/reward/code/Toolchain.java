@@ -25,6 +25,9 @@ interface Toolchain extends AutoCloseable {
     /** Names of the language behind the opening fence of a code block. */
     List<String> labels();
 
+    /** Runs the commands of its programs. */
+    ProgramRunner runner();
+
     /** A correct program, which shows whether this machine can run others; empty if none is known. */
     String sample();
 

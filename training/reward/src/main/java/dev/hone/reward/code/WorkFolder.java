@@ -49,6 +49,15 @@ record WorkFolder(Path root) implements AutoCloseable {
         }
     }
 
+    /** Lets the owner run the files in the program's folder. Links are not followed. */
+    void makeExecutable() {
+        try (Stream<Path> files = Files.find(program(), Integer.MAX_VALUE, (_, file) -> file.isRegularFile())) {
+            files.forEach(file -> file.toFile().setExecutable(true));
+        } catch (IOException | UncheckedIOException e) {
+            throw new UnavailableException("the temporary folder " + root + " cannot be read", e);
+        }
+    }
+
     /** Whether the files in a folder need more space than this. */
     static boolean isLarger(Path folder, long bytes) {
         long[] size = {0};

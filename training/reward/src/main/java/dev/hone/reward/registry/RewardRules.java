@@ -95,6 +95,11 @@ public final class RewardRules {
             return new NamedReward(name, function, weight);
         }
 
+        /** As {@link RewardSpec#requireAvailable}. */
+        public void requireAvailable() {
+            if (settings instanceof RewardSpec spec) { spec.requireAvailable(); }
+        }
+
         public Chosen times(double factor) { return new Chosen(name, settings, weight * factor); }
     }
 

@@ -90,6 +90,7 @@ def run_pytest(names: dict[str, Any], nodes: Sequence[Any]) -> None:
     with open("test_solution.py", "w", encoding="utf-8") as file:
         file.write("from solution import __tests__\nglobals().update(__tests__)\n")
     options = ["-qx", "--assert=plain", "--noconftest", "-p", "no:cacheprovider", "-c", os.devnull, "--rootdir", "."]
+    options += ["--confcutdir", "."]  # otherwise it lists the parent folders, which the sandbox hides
     if MAINS.get("pytest", pytest.main)([*options, "test_solution.py"]) != 0:
         sys.exit(1)
 

@@ -45,11 +45,10 @@ public record BenchmarkSettings(
         @Setting(value = "0", min = 0, aliases = "limit", doc = "Maximum number of questions, from the first"
                 + " one; 0 = all.")
         int maxSamples,
-        @Setting(value = "false", doc = "Run the programs that the model writes for HumanEval and MBPP. They have"
-                + " limits, but can read your files and use the network; see sandbox.")
+        @Setting(value = "false", doc = "Run the programs that the model writes for HumanEval and MBPP.")
         boolean runPrograms,
-        @Setting(doc = "Prefix of the command that runs a program, such as docker run … IMAGE; see"
-                + " docs/rewards.md#programs.")
+        @Setting(doc = "Empty = programs are isolated from files, network and other processes; none = not isolated;"
+                + " or a command prefix such as docker run … IMAGE. See docs/rewards.md#isolation.")
         String sandbox,
         @Setting(value = "1", min = 1, doc = "Programs for each question: 1 for pass@1, at least 10 for pass@10.")
         int samples,

@@ -5,11 +5,20 @@ import dev.hone.eval.benchmark.Item.Written;
 import dev.hone.eval.statistics.PassAtK;
 import dev.hone.reward.Score;
 import dev.hone.reward.code.CodeRunner;
+import dev.hone.reward.code.CodeSettings;
+import dev.hone.reward.code.ProgramLimits;
 import dev.hone.reward.code.UnavailableException;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the Python programs of HumanEval and MBPP with their tests. */
 record ProgramTests(CodeRunner python) {
+    static CodeRunner runner(String sandbox) {
+        return new CodeRunner(new CodeSettings("python", "", "", sandbox, "", ProgramLimits.DEFAULT));
+    }
+
+    /** Refuses a machine without the isolation that the setting asks for, before the model writes a program. */
+    static void requireSandbox(String sandbox) { runner(sandbox).close(); }
+
     private static final List<Integer> KS = List.of(1, 10, 100);
     /** Completes the function that a prompt has begun. */
     private static final String STUB = "\n    pass\n";

@@ -34,6 +34,7 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                 .require(!suite.isCode() || settings.runPrograms(), "run_programs", false, "true for " + suite.key(),
                         "The programs that the model writes run on this machine.")
                 .done();
+        if (suite.isCode()) { ProgramTests.requireSandbox(settings.sandbox()); }
         List<Row> rows = all.stream().map(PublishedRow::of).toList();
         rows.stream().filter(row -> DECOMPOSED.matcher(row.fields().toString()).find()).findFirst()
                 .ifPresent(row -> Notice.warning("data", row.origin()

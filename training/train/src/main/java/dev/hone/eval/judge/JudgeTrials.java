@@ -14,9 +14,10 @@ public final class JudgeTrials {
 
     private JudgeTrials() {}
 
-    /** Sends one request to each different judge, and throws if one fails. */
+    /** Sends one request to each different judge, and throws if one fails or another reward cannot work here. */
     public static void send(List<Config> commands) {
-        commands.stream().flatMap(config -> Stream.concat(rewards(config), ofEvaluations(config))).distinct()
+        commands.stream().flatMap(JudgeTrials::rewards).forEach(RewardRules.Chosen::requireAvailable);
+        commands.stream().flatMap(config -> Stream.concat(judges(config), ofEvaluations(config))).distinct()
                 .forEach(settings -> {
                     try (JudgeReward judge = settings.open()) {
                         judge.trial();
@@ -24,7 +25,12 @@ public final class JudgeTrials {
                 });
     }
 
-    private static Stream<JudgeReward.Settings> rewards(Config config) {
+    private static Stream<JudgeReward.Settings> judges(Config config) {
+        return rewards(config).map(RewardRules.Chosen::settings).filter(JudgeReward.Settings.class::isInstance)
+                .map(JudgeReward.Settings.class::cast);
+    }
+
+    private static Stream<RewardRules.Chosen> rewards(Config config) {
         Map<String, Object> values = config.toMap();
         Stream<List<String>> lists = REWARDS.stream().map(
                 key -> values.get(key) instanceof List<?> texts
@@ -32,9 +38,7 @@ public final class JudgeTrials {
                         : List.of());
         String rater = Judges.spelled(values.getOrDefault("rater", "").toString());
         return Stream.concat(lists, Stream.of(List.of(rater)).filter(_ -> rater.contains("judge(")))
-                .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream())
-                .map(RewardRules.Chosen::settings)
-                .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast);
+                .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream());
     }
 
     private static Stream<JudgeReward.Settings> ofEvaluations(Config config) {

@@ -52,6 +52,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
                 RewardSettings.chosen(Optional.empty(), plan.settings().run().verdictJudge()));
         plan.online().map(OnlinePlan::rewards)
                 .ifPresent(rewards -> Stream.of(rewards.rewards(), rewards.costs()).forEach(all::addAll));
+        all.forEach(RewardRules.Chosen::requireAvailable);
         Judges.in(host.folder().root(), host.notices()).checkAll(all);
     }
 
