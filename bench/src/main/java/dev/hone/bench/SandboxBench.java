@@ -21,28 +21,29 @@ public final class SandboxBench {
     private SandboxBench() {}
 
     /** Times in milliseconds. */
-    private record Run(double wall, double processor) {}
+    private record Run(double wall, double processor) {
+        Run minus(Run other) { return new Run(wall - other.wall, processor - other.processor); }
+    }
 
     public static void main(String[] args) throws IOException {
         int pairs = args.length > 0 ? Integer.parseInt(args[0]) : 40;
         System.out.println("| language | without isolation | added time | added processor time |\n|---|---|---|---|");
-        for (String language : PROGRAMS.keySet()) { measure(language, pairs); }
+        for (var program : PROGRAMS.entrySet()) { measure(program.getKey(), program.getValue(), pairs); }
     }
 
-    private static void measure(String language, int pairs) throws IOException {
+    private static void measure(String language, String source, int pairs) throws IOException {
         List<Run> plainRuns = new ArrayList<>();
         List<Run> added = new ArrayList<>();
         try (CodeRunner isolated = CodeRunner.of(language);
-                CodeRunner plain = new CodeRunner(new CodeSettings(language, "", "", "none", "", ProgramLimits.DEFAULT))) {
+                CodeRunner plain = new CodeRunner(
+                        new CodeSettings(language, "", "", "none", "", ProgramLimits.DEFAULT))) {
             for (int pair = -WARM_UP; pair < pairs; pair++) {
-                Map<CodeRunner, Run> runs = new HashMap<>();
-                for (CodeRunner each : pair % 2 == 0 ? List.of(isolated, plain) : List.of(plain, isolated)) {
-                    runs.put(each, run(each, PROGRAMS.get(language)));
-                }
+                boolean plainFirst = pair % 2 == 0;
+                Run first = run(plainFirst ? plain : isolated, source);
+                Run second = run(plainFirst ? isolated : plain, source);
                 if (pair < 0) { continue; }
-                plainRuns.add(runs.get(plain));
-                added.add(new Run(runs.get(isolated).wall() - runs.get(plain).wall(),
-                        runs.get(isolated).processor() - runs.get(plain).processor()));
+                plainRuns.add(plainFirst ? first : second);
+                added.add(plainFirst ? second.minus(first) : first.minus(second));
             }
         }
         System.out.printf(Locale.ROOT, "| %s | %.0f ms | %.1f ms | %.1f ms |%n", language, median(plainRuns),

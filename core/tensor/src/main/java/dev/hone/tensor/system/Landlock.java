@@ -33,7 +33,8 @@ final class Landlock implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment denied = arena.allocateFrom(ValueLayout.JAVA_LONG, rights, 0,
                     version >= WITH_SIGNALS ? SCOPE_SIGNAL : 0);
-            this.ruleset = Libc.require("Landlock", Libc.call("syscall", CREATE_RULESET, denied, denied.byteSize(), 0L));
+            this.ruleset = Libc.require("Landlock",
+                    Libc.call("syscall", CREATE_RULESET, denied, denied.byteSize(), 0L));
         }
     }
 

@@ -26,7 +26,8 @@ final class SyscallFilter {
      * The families of chmod, chown, utime, setxattr and removexattr. A filter cannot see whose file they change. They
      * succeed without an effect, because copying a file calls them.
      */
-    private static final int[] METADATA = {90, 91, 268, 92, 93, 94, 260, 132, 235, 261, 280, 188, 189, 190, 197, 198, 199};
+    private static final int[] METADATA = {90, 91, 268, 92, 93, 94, 260, 132, 235, 261, 280, 188, 189, 190, 197, 198,
+            199};
     /** sched_setparam, sched_setscheduler, sched_setaffinity, prlimit64 and sched_setattr; process 0 is the caller. */
     private static final int[] ONLY_FOR_CALLER = {142, 144, 203, 302, 314};
     private static final int OPEN = 2;

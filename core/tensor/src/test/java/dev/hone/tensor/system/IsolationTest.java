@@ -31,8 +31,10 @@ class IsolationTest {
             print "empty " if sysopen(F, $file, O_RDONLY | O_TRUNC);
             """;
 
-    @TempDir Path outside;
-    @TempDir Path folder;
+    @TempDir
+    Path outside;
+    @TempDir
+    Path folder;
 
     @BeforeEach
     void requireLandlock() {

@@ -120,7 +120,8 @@ final class JavaCompilers implements AutoCloseable {
 
         Compiler() {
             try {
-                process = sandbox.start(sandbox.builder(command, folder).redirectError(ProcessBuilder.Redirect.DISCARD));
+                process = sandbox
+                        .start(sandbox.builder(command, folder).redirectError(ProcessBuilder.Redirect.DISCARD));
             } catch (IOException e) {
                 throw new UnavailableException("Java cannot be started: " + e.getMessage(), e);
             }

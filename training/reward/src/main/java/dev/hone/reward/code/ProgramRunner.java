@@ -28,7 +28,9 @@ record ProgramRunner(Sandbox sandbox, ProgramLimits limits) {
     private static final int CHECKS = 10;
 
     /** Searches an executable file on the path. */
-    static Optional<String> find(String name) { return ToolFolders.find(name, System.getenv()).map(Path::toString); }
+    static Optional<String> find(String name) {
+        return ToolFolders.find(name, System.getenv()).map(Path::toString);
+    }
 
     /**
      * Runs a command until it ends or exceeds a limit. All its processes have ended afterwards.

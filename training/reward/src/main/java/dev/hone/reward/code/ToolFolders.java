@@ -42,12 +42,12 @@ final class ToolFolders {
     }
 
     /**
-     * The readable files and folders. Some do not exist.
+     * The readable files and folders.
      *
      * @param commands the user's or the language's commands; the files that they name are readable
      * @param paths further files and folders
      */
-    static Set<Path> of(String commands, List<Path> paths, Map<String, String> environment) {
+    static List<Path> of(String commands, List<Path> paths, Map<String, String> environment) {
         ToolFolders folders = new ToolFolders(environment);
         folders.addSystem();
         folders.addUsersTools();
@@ -56,9 +56,12 @@ final class ToolFolders {
                 .forEach(folders::addTool);
         Stream.concat(Language.split(commands).stream().filter(word -> word.startsWith("/")).map(Path::of),
                 absolutePaths(commands.replaceAll("(?<=\\s)-[IL](?=/)", ""))).forEach(folders::addNamed);
-        folders.found.addAll(paths);
-        folders.found.addAll(list(environment, MORE));
-        return folders.found;
+        // each path is a rule that costs time at every start
+        List<Path> all = Stream.of(folders.found, paths, list(environment, MORE)).flatMap(Collection::stream)
+                .filter(Files::exists).map(ToolFolders::real).distinct().toList();
+        return all.stream()
+                .filter(path -> all.stream().noneMatch(other -> !other.equals(path) && path.startsWith(other)))
+                .toList();
     }
 
     /** Searches an executable file on the path. */
@@ -91,10 +94,18 @@ final class ToolFolders {
     }
 
     private void addUsersTools() {
-        MANAGERS.forEach((variable, folder) -> add(home.resolve(environment.getOrDefault(variable, folder))));
+        MANAGERS.forEach((variable, folder) -> addManager(home.resolve(environment.getOrDefault(variable, folder))));
         Stream.of(".tool-versions", ".config/mise/config.toml", ".local/lib").map(home::resolve).forEach(this::add);
         list(environment, "PYTHONPATH").stream().filter(folder -> folder.toString().endsWith("-packages"))
                 .forEach(this::add);
+    }
+
+    /** Its versions can be links to other installations, or virtual environments of them. */
+    private void addManager(Path folder) {
+        add(folder);
+        Stream.of("versions", "toolchains").map(name -> folder.resolve(name).toFile().listFiles())
+                .filter(Objects::nonNull).flatMap(Arrays::stream).map(version -> real(version.toPath()))
+                .forEach(this::addInstallation);
     }
 
     private void addNamed(Path path) {

@@ -26,7 +26,8 @@ class SandboxTest {
                 return connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *) &to, sizeof to) == 0;
             }""";
 
-    @TempDir Path home;
+    @TempDir
+    Path home;
     private Path thesis;
     private final Map<String, String> environment = new HashMap<>(System.getenv());
 
@@ -39,33 +40,32 @@ class SandboxTest {
         @Override public String toString() { return language; }
     }
 
-    static Stream<Answer> answers() {
-        return Stream.of(new Answer("c", "cc", "assert(%s);", C), new Answer("cpp", "c++", "assert(%s);", C),
-                new Answer("python", "python3", "assert %s", """
-                        import socket
-                        def works(action):
-                            try:
-                                action()
-                                return 1
-                            except OSError:
-                                return 0
-                        def reads(path): return works(lambda: open(path))
-                        def writes(path): return works(lambda: open(path, "w"))
-                        def connects(port): return works(lambda: socket.create_connection(("127.0.0.1", port)))"""),
-                new Answer("javascript", "node", "assert(%s);", """
-                        function works(action) { try { action(); return 1; } catch { return 0; } }
-                        function reads(path) { return works(() => require("fs").readFileSync(path)); }
-                        function writes(path) { return works(() => require("fs").writeFileSync(path, "")); }
-                        function connects(port) {
-                          const code = `require("net").connect(${port}, "127.0.0.1", () => process.exit(0))`;
-                          return works(() => require("child_process").execFileSync(process.execPath, ["-e", code]));
-                        }"""),
-                new Answer("java", "sh", "assert %s;", """
-                        int works(Callable<?> action) { try { action.call(); return 1; } catch (Exception e) { return 0; } }
-                        int reads(String path) { return works(() -> Files.readString(Path.of(path))); }
-                        int writes(String path) { return works(() -> Files.writeString(Path.of(path), "")); }
-                        int connects(int port) { return works(() -> new Socket("127.0.0.1", port)); }"""));
-    }
+    static Stream<Answer> answers() { return Stream.of(new Answer("c", "cc", "assert(%s);", C),
+            new Answer("cpp", "c++", "assert(%s);", C),
+            new Answer("python", "python3", "assert %s", """
+                    import socket
+                    def works(action):
+                        try:
+                            action()
+                            return 1
+                        except OSError:
+                            return 0
+                    def reads(path): return works(lambda: open(path))
+                    def writes(path): return works(lambda: open(path, "w"))
+                    def connects(port): return works(lambda: socket.create_connection(("127.0.0.1", port)))"""),
+            new Answer("javascript", "node", "assert(%s);", """
+                    function works(action) { try { action(); return 1; } catch { return 0; } }
+                    function reads(path) { return works(() => require("fs").readFileSync(path)); }
+                    function writes(path) { return works(() => require("fs").writeFileSync(path, "")); }
+                    function connects(port) {
+                      const code = `require("net").connect(${port}, "127.0.0.1", () => process.exit(0))`;
+                      return works(() => require("child_process").execFileSync(process.execPath, ["-e", code]));
+                    }"""),
+            new Answer("java", "sh", "assert %s;", """
+                    int works(Callable<?> action) { try { action.call(); return 1; } catch (Exception e) { return 0; } }
+                    int reads(String path) { return works(() -> Files.readString(Path.of(path))); }
+                    int writes(String path) { return works(() -> Files.writeString(Path.of(path), "")); }
+                    int connects(int port) { return works(() -> new Socket("127.0.0.1", port)); }""")); }
 
     /** The version managers of this machine stay where they are. */
     @BeforeEach
@@ -140,10 +140,13 @@ class SandboxTest {
     void toolchainsBelowHomeOpenNothingElse() throws IOException {
         write(".nvm/v1/lib/words", "nvm\n");
         write(".nvm/v1/credentials.toml", "secret\n");
-        write(".rustup/toolchains/words", "rustup\n");
+        write("built/lib/words", "rustup\n");
+        Files.createSymbolicLink(Files.createDirectories(home.resolve(".rustup/toolchains")).resolve("own"),
+                home.resolve("built"));
         write(".local/share/keyring", "secret\n");
         write("bin/backup", "secret\n");
-        Path real = write(".nvm/v1/bin/real", "#!/bin/sh\ncat ~/.nvm/v1/lib/words ~/.rustup/toolchains/words; sh $1");
+        Path real = write(".nvm/v1/bin/real",
+                "#!/bin/sh\ncat ~/.nvm/v1/lib/words ~/.rustup/toolchains/own/lib/words; sh $1");
         Path wrapper = write("bin/wrapper", "#!/bin/sh\nexec " + real + " \"$@\"");
         Path links = Files.createDirectories(home.resolve(".local/bin"));
         Files.createSymbolicLink(links.resolve("tool"), wrapper);
@@ -164,9 +167,7 @@ class SandboxTest {
     }
 
     @Test
-    void anEmptyProgramMayFailForItsOwnReasons() {
-        assertThat(run("grep right {file}", "right").succeeded()).isTrue();
-    }
+    void anEmptyProgramMayFailForItsOwnReasons() { assertThat(run("grep right {file}", "right").succeeded()).isTrue(); }
 
     @Test
     void aMachineWithoutIsolationIsRefused() {
