@@ -419,6 +419,9 @@ public final class MethodOptions {
         /** Environment variable with the samplers' API key (bearer token); empty = no key. Default: empty. Key:
             {@code sampler_token_env}. */
         default B samplerTokenEnv(String value) { return with("sampler_token_env", value); }
+        /** Send the key to other machines over http://, where the network can read it. Default: false. Key:
+            {@code sampler_plain_http}. */
+        default B samplerPlainHttp(boolean value) { return with("sampler_plain_http", value); }
         /** Seconds to wait if no sampler answers. Then the run ends with a checkpoint. A number above 0. Default:
             300. Key: {@code sampler_timeout}. */
         default B samplerTimeout(Duration value) { return with("sampler_timeout", value); }

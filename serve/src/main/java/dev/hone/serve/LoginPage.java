@@ -20,7 +20,7 @@ final class LoginPage {
             <style>{style}</style>
             <h1>Hone</h1>
             <p>{message}</p>
-            <form method="post" action="/login">
+            <form method="post" action="{root}login">
               <label>Key<input name="key" type="password" autocomplete="current-password" autofocus required></label>
               <button>Log in</button>
             </form>
@@ -33,21 +33,28 @@ final class LoginPage {
         return "'sha256-" + Base64.getEncoder().encodeToString(Access.digest(STYLE)) + "'";
     }
 
-    static Response first() {
-        return page("Open the link that the server printed when it started, or enter the server's key.");
+    /** @param depth the number of parts in the path of the requested page */
+    static Response first(int depth) {
+        return page("Open the link that the server printed when it started, or enter the server's key.",
+                "../".repeat(Math.max(0, depth - 1)));
     }
 
     static Response refused() {
-        return page("This key is wrong, or the link was used before. Enter the server's key.");
+        return page("This key is wrong, or the link was used before. Enter the server's key.", "");
     }
 
-    private static Response page(String message) {
+    private static Response page(String message, String root) {
         return Response.bytes(401, "text/html; charset=utf-8",
-                HTML.replace("{style}", STYLE).replace("{message}", message).getBytes(StandardCharsets.UTF_8));
+                HTML.replace("{style}", STYLE).replace("{message}", message).replace("{root}", root)
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Sets the cookie and redirects to the first page. */
-    static Response done(String cookie) { return home().with("Set-Cookie", cookie); }
-
-    static Response home() { return Response.bytes(303, "text/plain", new byte[0]).with("Location", "/"); }
+    /**
+     * Sets the cookie and redirects to the first page. Without a path, the cookie applies below the server's public
+     * address. It is not strict, because people click links on other sites, such as a chat or a notebook.
+     */
+    static Response done(Access.Login login, boolean encrypted) {
+        return Response.redirect("./" + login.home()).with("Set-Cookie",
+                login.cookie() + "; HttpOnly; SameSite=Lax" + (encrypted ? "; Secure" : ""));
+    }
 }

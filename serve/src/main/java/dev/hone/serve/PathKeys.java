@@ -6,13 +6,14 @@ import module java.base;
 @FunctionalInterface
 public interface PathKeys {
     /** No further keys. */
-    PathKeys NONE = (path, key) -> false;
+    PathKeys NONE = (request, key) -> false;
 
-    /**
-     * Returns whether a key opens a path. Compare keys in constant time, for example with
-     * {@link MessageDigest#isEqual}.
-     *
-     * @param path the decoded parts of the requested path
-     */
-    boolean open(List<String> path, String key);
+    /** Returns whether a key opens a request. Compare keys with {@link ServerKey#same}. */
+    boolean open(Request request, String key);
+
+    /** The first page after a login with this key, relative to the server; empty if browsers cannot log in with it. */
+    default Optional<String> home(String key) { return Optional.empty(); }
+
+    /** The message for a key with a {@link #home} that does not open a request. */
+    default String refusal() { return "this key does not open this route"; }
 }

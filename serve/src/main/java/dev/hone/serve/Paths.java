@@ -12,6 +12,19 @@ final class Paths {
                 .toList();
     }
 
+    /**
+     * The relative addresses of a page need a slash at the end of the server's root, and none after other paths.
+     *
+     * @return the corrected address, relative to the requested one; empty if that is right
+     */
+    static Optional<String> withUsualEnd(URI address, boolean root) {
+        String[] parts = address.getRawPath().split("/");
+        if (root == address.getRawPath().endsWith("/") || parts.length == 0) { return Optional.empty(); }
+        String last = parts[parts.length - 1];
+        return Optional.of((root ? "./" + last + "/" : "../" + last)
+                + (address.getRawQuery() == null ? "" : "?" + address.getRawQuery()));
+    }
+
     /** @param plusIsSpace whether to decode + as a blank, as in queries */
     static String decoded(String text, boolean plusIsSpace) {
         try {

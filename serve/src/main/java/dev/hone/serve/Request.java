@@ -3,19 +3,38 @@ package dev.hone.serve;
 import module java.base;
 import com.sun.net.httpserver.HttpExchange;
 
-/** A request that has passed the checks of {@link Access}. */
+/** A request. Handlers get it after the checks of {@link Access}. */
 public final class Request {
     private final HttpExchange exchange;
+    private final List<String> path;
     private final Map<String, String> parts;
     private final long mostBytes;
 
-    Request(HttpExchange exchange, Map<String, String> parts, long mostBytes) {
+    Request(HttpExchange exchange, List<String> path, Map<String, String> parts, long mostBytes) {
         this.exchange = exchange;
+        this.path = path;
         this.parts = parts;
         this.mostBytes = mostBytes;
     }
 
     public String method() { return exchange.getRequestMethod(); }
+
+    /** The decoded parts of the path, without those of the server's public address. */
+    public List<String> path() { return path; }
+
+    /** Whether the route answers this method and path. */
+    boolean isFor(Route route) {
+        return route.method().equals(method().equals("HEAD") ? "GET" : method()) && route.match(path).isPresent();
+    }
+
+    /** Whether a browser wants to show the response. */
+    boolean isForPage() { return method().equals("GET") && header("Accept").orElse("").contains("text/html"); }
+
+    /** Each cookie as {@code name=value}. */
+    Stream<String> cookies() {
+        return exchange.getRequestHeaders().getOrDefault("Cookie", List.of()).stream()
+                .flatMap(line -> Arrays.stream(line.split(";"))).map(String::strip);
+    }
 
     /** The value of a path variable, {@code {name}} in the route. */
     public String part(String name) { return Objects.requireNonNull(parts.get(name), name); }

@@ -39,6 +39,11 @@ public record Response(int status, String type, Map<String, String> headers, Opt
         return new Response(status, type, Map.of(), OptionalLong.of(body.length), out -> out.write(body));
     }
 
+    /** @param location relative, because a proxy may offer the server below any path */
+    static Response redirect(String location) {
+        return bytes(303, "text/plain", new byte[0]).with("Location", location);
+    }
+
     /** Sends a file. The server must choose the path; it must never come from a request. */
     public static Response file(String type, Path file) throws IOException {
         return new Response(200, type, Map.of(), OptionalLong.of(Files.size(file)), out -> Files.copy(file, out));

@@ -7,8 +7,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.hone.config.Checks;
 
 /**
- * An HTTP server with a list of routes. Each request runs on a virtual thread and passes {@link Access} before routing.
- * Errors have the format of OpenAI's API. Closing the server rejects new requests and lets running ones finish.
+ * An HTTP server with a list of routes. Each request runs on a virtual thread and passes {@link Origins} and
+ * {@link Access} before routing. Errors have the format of OpenAI's API. Closing the server rejects new requests and lets running ones finish.
  */
 public final class WebServer implements AutoCloseable {
     private static final long MEGABYTE = 1 << 20;
@@ -20,7 +20,10 @@ public final class WebServer implements AutoCloseable {
     private final ServerSettings settings;
     private final List<Route> routes;
     private final Consumer<String> log;
+    private final Origins origins;
     private final Access access;
+    /** The path of the public address. */
+    private final List<String> prefix;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger running = new AtomicInteger();
@@ -32,9 +35,9 @@ public final class WebServer implements AutoCloseable {
         this.routes = List.copyOf(routes);
         this.log = log;
         this.server = server;
-        this.access = new Access(
-                Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream()).toList(), key, others,
-                sharedCode);
+        this.origins = new Origins(settings, log);
+        this.access = new Access(key, others, sharedCode);
+        this.prefix = Paths.parts(settings.publicAddress().map(URI::getRawPath).orElse(""));
     }
 
     /**
@@ -57,20 +60,22 @@ public final class WebServer implements AutoCloseable {
 
     /** Starts a server at which any number of browsers log in with {@code /login?code=} and this code. */
     public static WebServer startShared(ServerSettings settings, String key, String code, List<Route> routes,
-            Consumer<String> log) {
-        return start(settings, Optional.of(key), routes, log, PathKeys.NONE, Optional.of(code));
+            Consumer<String> log, PathKeys others) {
+        return start(settings, Optional.of(key), routes, log, others, Optional.of(code));
     }
 
     private static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
             Consumer<String> log, PathKeys others, Optional<String> sharedCode) {
         InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
+        String remedy = "Set the environment variable " + settings.keyVariable(ServerKey.CLIENT) + " to a random key.";
         new Checks()
                 .require(!address.isUnresolved(), "host", settings.host(), "an address of this machine")
                 .require(address.isUnresolved() || address.getAddress().isLoopbackAddress() || key.isPresent(), "host",
                         settings.host(), "127.0.0.1 unless there is a key",
-                        "Anyone on the network could use this server. Set the environment variable "
-                                + (settings.apiKeyEnv().isEmpty() ? "that api_key_env names" : settings.apiKeyEnv())
-                                + " to a random key.")
+                        "Anyone on the network could use this server. " + remedy)
+                .require(settings.publicUrl().isEmpty() || key.isPresent(), "public_url", settings.publicUrl(),
+                        "no value unless there is a key",
+                        "Anyone who reaches the proxy could use this server. " + remedy)
                 .done();
         HttpServer http;
         try {
@@ -85,6 +90,9 @@ public final class WebServer implements AutoCloseable {
         http.setExecutor(server.threads);
         http.createContext("/", server::serve);
         http.start();
+        if (!settings.publicUrl().isEmpty()) {
+            log.accept("the proxy at " + settings.publicUrl() + " must forward to port " + server.port());
+        }
         return server;
     }
 
@@ -97,8 +105,11 @@ public final class WebServer implements AutoCloseable {
 
     public int port() { return server.getAddress().getPort(); }
 
+    /** The address to print: the public one, if the server has one. */
+    public String publicUrl() { return settings.publicUrl().isEmpty() ? url() : settings.publicUrl(); }
+
     /** Creates a single-use login link for a browser. */
-    public String loginUrl() { return url() + access.loginPath(); }
+    public String loginUrl() { return publicUrl() + access.loginPath(); }
 
     /** The number of running requests. */
     public int running() { return running.get(); }
@@ -143,36 +154,50 @@ public final class WebServer implements AutoCloseable {
 
     private Response answer(HttpExchange exchange) throws IOException, InterruptedException {
         Headers headers = exchange.getRequestHeaders();
-        List<String> path = Paths.parts(exchange.getRequestURI().getRawPath());
-        if (path.equals(Paths.parts(Access.LOGIN))) { return login(exchange, path); }
+        URI address = exchange.getRequestURI();
+        List<String> path = withoutPrefix(Paths.parts(address.getRawPath()));
+        Request request = new Request(exchange, path, Map.of(), MEGABYTE);
+        origins.requireHost(headers);
+        // The files of a page are no secret. With its scripts, the page can show why its requests are refused.
+        if (!path.stream().findFirst().orElse("").equals("pages")) { origins.requireOrigin(headers); }
+        Optional<String> corrected = request.isForPage()
+                ? Paths.withUsualEnd(address, path.isEmpty())
+                : Optional.empty();
+        if (corrected.isPresent()) { return Response.redirect(corrected.get()); }
+        if (path.equals(List.of(Access.LOGIN))) { return login(request, headers); }
         try {
-            access.require(headers, path);
+            access.require(request);
         } catch (ApiException refused) {
-            boolean page = refused.status() == 401 && exchange.getRequestMethod().equals("GET")
-                    && Optional.ofNullable(headers.getFirst("Accept")).orElse("").contains("text/html");
-            if (page) { return LoginPage.first(); }
+            if (request.isForPage()) { return LoginPage.first(path.size()); }
             throw refused;
         }
-        String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
-        List<Route> there = routes.stream().filter(route -> route.match(path).isPresent()).toList();
-        Route route = there.stream().filter(each -> each.method().equals(method)).findFirst()
-                .orElseThrow(() -> unknown(method, "/" + String.join("/", path), there));
+        Route route = routes.stream().filter(request::isFor).findFirst()
+                .orElseThrow(() -> unknown(request.method(), "/" + String.join("/", path), at(path)));
         long most = route.mostBytes() < 0 ? settings.maxRequestMb() * MEGABYTE : route.mostBytes();
         requireBody(headers, route, most);
-        return route.handler().handle(new Request(exchange, route.match(path).orElseThrow(), most));
+        return route.handler().handle(new Request(exchange, path, route.match(path).orElseThrow(), most));
     }
 
-    private Response login(HttpExchange exchange, List<String> path) throws IOException {
-        access.requireOwnPage(exchange.getRequestHeaders());
-        Request request = new Request(exchange, Map.of(), MEGABYTE);
+    private List<Route> at(List<String> path) {
+        return routes.stream().filter(route -> route.match(path).isPresent()).toList();
+    }
+
+    /** Some proxies remove the path of the public address, and others pass it on. */
+    private List<String> withoutPrefix(List<String> path) {
+        boolean passed = !prefix.isEmpty() && Collections.indexOfSubList(path, prefix) == 0 && at(path).isEmpty();
+        return passed ? path.subList(prefix.size(), path.size()) : path;
+    }
+
+    private Response login(Request request, Headers headers) throws IOException {
         Optional<String> key = Optional.empty();
         if (request.method().equals("POST")) {
             String form = new String(request.body().readAllBytes(), StandardCharsets.UTF_8);
             key = Optional.of(form).filter(text -> text.startsWith("key="))
                     .map(text -> Paths.decoded(text.substring("key=".length()), true));
         }
-        return access.login(request.query("code"), key).map(LoginPage::done).orElseGet(
-                () -> access.hasCookie(exchange.getRequestHeaders()) ? LoginPage.home() : LoginPage.refused());
+        return access.login(request.query("code"), key)
+                .map(login -> LoginPage.done(login, origins.isEncrypted(headers)))
+                .orElseGet(() -> access.hasCookie(request) ? Response.redirect("./") : LoginPage.refused());
     }
 
     private ApiException unknown(String method, String path, List<Route> there) {

@@ -53,7 +53,7 @@ public record RawClient(URI server) {
         return new Answer(status, headers, body.toString(StandardCharsets.UTF_8));
     }
 
-    private static String line(DataInputStream in) throws IOException {
+    static String line(DataInputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.readUnsignedByte(); c != '\n'; c = in.readUnsignedByte()) {
             if (c != '\r') { line.append((char) c); }

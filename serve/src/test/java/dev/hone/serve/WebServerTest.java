@@ -43,7 +43,8 @@ class WebServerTest {
 
     private void restart(Optional<String> key, String... hosts) {
         server.close();
-        server = WebServer.start(new ServerSettings("127.0.0.1", 0, "KEY", List.of(hosts), 16, 1000, 30), key, routes,
+        server = WebServer.start(new ServerSettings("127.0.0.1", 0, "KEY", List.of(hosts), "", 16, 1000, 30), key,
+                routes,
                 log::add);
     }
 
@@ -181,7 +182,7 @@ class WebServerTest {
         String link = server.loginUrl().substring(server.url().length());
         RawClient.Answer login = client().send("GET", link, "");
         assertThat(login.status()).isEqualTo(303);
-        assertThat(login.header("Set-Cookie")).contains("HttpOnly", "SameSite=Strict");
+        assertThat(login.header("Set-Cookie")).contains("HttpOnly", "SameSite=Lax");
         String cookie = "Cookie: a=b; " + login.header("Set-Cookie").split(";")[0];
         assertThat(client().send("GET", "/", "", cookie).body()).isEqualTo("page");
         assertThat(client().send("GET", link, "").status()).isEqualTo(401);
@@ -207,17 +208,19 @@ class WebServerTest {
 
     @Test
     void aServerForTheNetworkNeedsAKey() {
-        ServerSettings open = new ServerSettings("0.0.0.0", 0, "HONE_API_KEY", List.of(), 16, 1000, 30);
+        ServerSettings open = new ServerSettings("0.0.0.0", 0, "HONE_API_KEY", List.of(), "", 16, 1000, 30);
         assertThatThrownBy(() -> WebServer.start(open, Optional.empty(), routes, log::add))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
-        assertThatThrownBy(() -> open.key(Map.of("HONE_API_KEY", "short"))).isInstanceOf(ConfigException.class);
-        assertThat(open.key(Map.of("HONE_API_KEY", " "))).isEmpty();
+        assertThatThrownBy(() -> open.key(ServerKey.CLIENT, Map.of("HONE_API_KEY", "short")))
+                .isInstanceOf(ConfigException.class);
+        assertThat(open.key(ServerKey.CLIENT, Map.of("HONE_API_KEY", " "))).isEmpty();
     }
 
     @Test
     void tooManyRequestsAreToldToWait() throws IOException {
         server.close();
-        server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), 16, 1, 30), Optional.empty(), routes,
+        server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), "", 16, 1, 30), Optional.empty(),
+                routes,
                 log::add);
         try (Socket slow = client().open("GET", "/v1/slow", "")) {
             while (server.running() == 0) { Thread.onSpinWait(); }

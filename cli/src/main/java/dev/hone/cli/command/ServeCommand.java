@@ -20,7 +20,9 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.ModelKeys;
 import dev.hone.serve.Route;
+import dev.hone.serve.ServerKey;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.board.Board;
@@ -63,7 +65,7 @@ public final class ServeCommand extends Command {
             @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers, and check them in one pass."
                     + " It changes only the speed.")
             boolean drafts,
-            @Setting(doc = "Makes the server a sampler for training runs: clients with the key can load adapters and"
+            @Setting(doc = "Makes the server a sampler for training runs: clients with the key of HONE_TRAINING_KEY can load adapters and"
                     + " new weights from folders below this one. Default: clients cannot load weights.")
             Optional<Path> samplerWeights) {}
 
@@ -169,8 +171,12 @@ public final class ServeCommand extends Command {
         Settings settings = call.get(Settings.class);
         ModelSettings files = call.get(ModelSettings.class);
         ServerSettings web = call.get(ServerSettings.class);
-        Optional<String> key = web.key(System.getenv());
-        settings.samplerWeights().ifPresent(folder -> WeightRoutes.require(folder, key, web.apiKeyEnv()));
+        Map<String, String> environment = System.getenv();
+        settings.samplerWeights()
+                .ifPresent(folder -> WeightRoutes.require(folder, ServerKey.TRAINING.read(environment)));
+        if (!call.get(FineTuningSettings.class).baseModels().isEmpty()) {
+            ModelKeys.requireForTraining(web, environment);
+        }
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> open(folder, call, terminal);
         requireFittingModels(call);
@@ -181,25 +187,29 @@ public final class ServeCommand extends Command {
                 FineTuningService jobs = jobs(call, terminal).orElse(null);
                 ServedModels models = new ServedModels(opener, call.get(WeightSettings.class).quantisation(),
                         jobs == null ? ServedModels.Offer.NONE : jobs, picks.with(scorer, terminal::note))) {
+            ModelKeys keys = ModelKeys.read(web, jobs != null || settings.samplerWeights().isPresent(), environment);
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);
             for (Map<String, String> more : List.of(settings.models(), settings.adapters())) {
                 more.forEach((other, place) -> add(models, other, Models.folder(Hub.model(place)), call, terminal));
             }
-            List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
-            routes.addAll(Pages.routes());
-            settings.samplerWeights().ifPresent(folder -> routes.addAll(WeightRoutes.of(models, folder)));
+            List<Route> training = new ArrayList<>(List.of(OpenAiRoutes.deletion(models)));
+            settings.samplerWeights().ifPresent(folder -> training.addAll(WeightRoutes.of(models, folder)));
             if (jobs != null) {
-                routes.addAll(jobs.routes());
+                training.addAll(jobs.routes());
                 Path runs = call.get(FineTuningSettings.class).jobs().resolve("runs");
-                routes.addAll(new Board(runs, Optional.empty()).routes());
+                training.addAll(new Board(runs, Optional.empty()).routes());
             }
-            try (WebServer server = WebServer.start(web, key, routes, terminal::note)) {
-                terminal.note("serving " + String.join(", ", models.names()) + " at " + server.url() + "/v1"
-                        + (key.isPresent() ? ", with the key of " + web.apiKeyEnv() : ""));
+            List<Route> routes = Stream.of(OpenAiRoutes.of(models, metrics), Pages.routes(), training)
+                    .flatMap(List::stream).toList();
+            try (WebServer server = WebServer.start(web, keys.own(), routes, terminal::note, keys.clients(training))) {
+                terminal.note("serving " + String.join(", ", models.names()) + " at " + server.publicUrl() + "/v1"
+                        + keys.client().map(_ -> ", with the key of " + web.keyVariable(ServerKey.CLIENT)).orElse("")
+                        + keys.training().map(_ -> "; training needs the key of " + ServerKey.TRAINING.variable())
+                                .orElse(""));
                 picks.rewardModel().ifPresent(folder -> terminal
                         .note(usualName(folder) + " picks each answer from " + picks.candidates() + " candidates"));
-                terminal.note("chat in the browser: " + (key.isPresent() ? server.loginUrl() : server.url()));
+                terminal.note("chat in the browser: " + (keys.own().isPresent() ? server.loginUrl() : server.url()));
                 awaitSignal(interrupts);
             }
             return interrupts.exitCode().orElse(0);

@@ -21,7 +21,6 @@ import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
 import dev.hone.serve.annotate.Task;
 import dev.hone.serve.pages.PageServer;
-import dev.hone.serve.pages.Pages;
 import dev.hone.serve.pages.RunPage;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.train.report.Interrupts;
@@ -148,8 +147,9 @@ public final class AnnotateCommand extends Command {
     private static int serve(Annotation annotation, Call call, Terminal terminal) {
         RatingFolder folder = new RatingFolder(call.get(AnnotationSettings.class).out());
         if (!folder.isAsked() || annotation.task() == Task.REVIEW) {
-            return new PageServer(call.get(ServerSettings.class), Pages.annotation(annotation))
-                    .serve("annotation", terminal::note, () -> false);
+            try (PageServer page = PageServer.annotation(call.get(ServerSettings.class), annotation, terminal::note)) {
+                return page.serve("annotation");
+            }
         }
         if (annotation.records() == 0) { return 0; }
         ServerSettings stored = RunPage.stored(folder);

@@ -19,7 +19,6 @@ import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
-import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.RunAnnotations;
 import dev.hone.serve.board.Board;
@@ -29,7 +28,6 @@ import dev.hone.serve.board.RunStarter;
 import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
 import dev.hone.serve.pages.PageServer;
-import dev.hone.serve.pages.Pages;
 
 /** {@code hone board}: live curves of all runs in a folder, in the browser. */
 public final class BoardCommand extends Command {
@@ -75,11 +73,11 @@ public final class BoardCommand extends Command {
                                         ? rlhf.plan(words)
                                         : RunPlanCommand.notices(words))));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models);
-                RunAnnotations annotations = new RunAnnotations(board, terminal::note)) {
-            List<Route> routes = Stream.of(Pages.board(), board.routes(), annotations.routes(),
-                    OpenAiRoutes.chat(models, new Metrics())).flatMap(List::stream).toList();
-            return new PageServer(call.get(ServerSettings.class), routes).serve("board of " + folder, terminal::note,
-                    () -> false);
+                RunAnnotations annotations = new RunAnnotations(board, terminal::note);
+                PageServer page = PageServer.board(call.get(ServerSettings.class), board, Stream.concat(
+                        annotations.routes().stream(), OpenAiRoutes.chat(models, new Metrics()).stream()).toList(),
+                        terminal::note)) {
+            return page.serve("board of " + folder);
         }
     }
 

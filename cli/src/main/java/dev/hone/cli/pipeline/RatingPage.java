@@ -14,7 +14,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.pages.RunPage;
 
-/** Serves the rating page during the whole {@code hone rlhf}: in a terminal, or if the run has a host or a port. */
+/** Serves the rating page during the whole {@code hone rlhf}: in a terminal, or if the run has an address. */
 final class RatingPage implements AutoCloseable {
     private final RlhfSettings settings;
     private final Terminal terminal;
@@ -28,7 +28,7 @@ final class RatingPage implements AutoCloseable {
         this.settings = settings;
         this.terminal = terminal;
         Map<String, Object> address = new RatingTeam(settings).address();
-        this.hasAddress = address.containsKey("host") || address.containsKey("port");
+        this.hasAddress = Stream.of("host", "port", "public_url").anyMatch(address::containsKey);
         address.putIfAbsent("port", 0);
         this.server = ConfigReader.record(ServerSettings.class, address);
         if (hasAddress) { open(); }

@@ -38,10 +38,9 @@ class ServeCommandTest {
 
     @Test
     void aSamplerNeedsAKey() {
-        Cli serve = Cli.run("serve", "--model", Cli.MODEL.toString(), "--sampler_weights", "runs", "--api_key_env",
-                "HONE_KEY_THAT_IS_NOT_SET");
+        Cli serve = Cli.run("serve", "--model", Cli.MODEL.toString(), "--sampler_weights", "runs");
         assertThat(serve.code()).isNotZero();
-        assertThat(serve.err()).contains("sampler_weights", "unless the server has a key");
+        assertThat(serve.err()).contains("sampler_weights", "HONE_TRAINING_KEY");
     }
 
     @Test

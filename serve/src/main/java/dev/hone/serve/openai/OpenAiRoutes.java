@@ -39,10 +39,7 @@ public final class OpenAiRoutes {
                     if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
                     return Response.json(models.describe(List.of(request.part("name"))).getFirst());
                 }),
-                Route.delete("/v1/models/{name...}", "Deletes a model that a fine-tuning job trained.", request -> {
-                    models.delete(request.part("name"));
-                    return Response.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
-                }),
+                deletion(models),
                 Route.post("/tokenize", "Converts a text or a conversation to tokens.", tokens::tokenize),
                 Route.post("/detokenize", "Converts tokens to text.", tokens::detokenize),
                 Route.get("/tokenizer_info", "Returns the special tokens and the chat template.", tokens::info),
@@ -51,6 +48,14 @@ public final class OpenAiRoutes {
                         _ -> Response.text("text/plain; version=0.0.4", metrics.text())));
         return Stream.of(responses(models, metrics), chat(models, metrics), others, new ScoreRoutes(models).routes())
                 .flatMap(List::stream).toList();
+    }
+
+    /** The only one of these routes that changes the server. */
+    public static Route deletion(ServedModels models) {
+        return Route.delete("/v1/models/{name...}", "Deletes a model that a fine-tuning job trained.", request -> {
+            models.delete(request.part("name"));
+            return Response.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
+        });
     }
 
     /** The routes that the chat page needs. */

@@ -9,6 +9,7 @@ import dev.hone.serve.Fields;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
+import dev.hone.serve.ServerKey;
 import dev.hone.tensor.gguf.GgufException;
 import dev.hone.tensor.pickle.TorchFileException;
 import dev.hone.tensor.safetensors.SafetensorsException;
@@ -59,13 +60,13 @@ public final class WeightRoutes {
     /**
      * Checks the settings before a model is opened.
      *
-     * @throws dev.hone.config.ConfigException if the server has no key, or if the root is a file
+     * @throws dev.hone.config.ConfigException if the server has no training key, or if the root is a file
      */
-    public static void require(Path root, Optional<String> key, String keyVariable) {
+    public static void require(Path root, Optional<String> key) {
         new Checks()
                 .require(key.isPresent(), "sampler_weights", root, "no value unless the server has a key",
                         "Any program could replace the weights. Set the environment variable "
-                                + (keyVariable.isEmpty() ? "that api_key_env names" : keyVariable)
+                                + ServerKey.TRAINING.variable()
                                 + " to a random key.")
                 .require(Files.isDirectory(root) || !Files.exists(root), "sampler_weights", root, "a folder").done();
     }

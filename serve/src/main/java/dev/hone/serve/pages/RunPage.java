@@ -27,7 +27,7 @@ public final class RunPage implements AutoCloseable {
         this.rounds = rounds;
         this.notes = notes;
         this.server = WebServer.startShared(wanted.settings(), wanted.key(), wanted.code(), Pages.annotation(rounds),
-                notes);
+                notes, wanted.localScripts(System.getenv()));
         this.address = wanted.withPort(server.port());
     }
 
@@ -69,7 +69,7 @@ public final class RunPage implements AutoCloseable {
 
     private static PageAddress address(Path store, ServerSettings settings) {
         PageAddress stored = PageAddress.read(store);
-        PageAddress given = new PageAddress(settings, stored.secret());
+        PageAddress given = new PageAddress(settings, stored.kind(), stored.secret());
         return settings.port() == 0 ? given.withPort(stored.settings().port()) : given;
     }
 

@@ -3,6 +3,7 @@ package dev.hone.serve.sessions;
 import module java.base;
 import dev.hone.reward.Score;
 import dev.hone.serve.Json;
+import dev.hone.serve.ServerKey;
 
 /**
  * An agent that is a command of the system's shell. It finds its model in the variables that OpenAI's clients read,
@@ -30,6 +31,8 @@ record AgentCommand(String command) implements Agent {
                 ? List.of("cmd", "/c", command)
                 : List.of("/bin/sh", "-c", command)).redirectErrorStream(true);
         Map<String, String> variables = builder.environment();
+        // A model with a shell could read these keys. The agent itself may need that of chat clients.
+        EnumSet.complementOf(EnumSet.of(ServerKey.CLIENT)).forEach(key -> variables.remove(key.variable()));
         variables.put("OPENAI_BASE_URL", task.baseUrl());
         variables.put("OPENAI_API_KEY", task.apiKey());
         variables.put("HONE_ROW", String.valueOf(task.row()));

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.environment.EpisodeSources;
+import dev.hone.serve.ServerKey;
 import dev.hone.serve.ServerSettings;
 
 /**
@@ -11,7 +12,6 @@ import dev.hone.serve.ServerSettings;
  * {@code agents:PORT} or {@code agents:HOST:PORT} waits for agents that run already.
  */
 public final class AgentSources implements EpisodeSources {
-    static final String KEY = "HONE_API_KEY";
     private static final String STARTED = "agent:";
     private static final Pattern WAITING = Pattern.compile("agents:(?:(.+):)?(\\d{1,5})");
     /** Names of the host in containers. */
@@ -31,10 +31,12 @@ public final class AgentSources implements EpisodeSources {
         }
         String host = Objects.requireNonNullElse(address.group(1), "127.0.0.1");
         ServerSettings usual = ServerSettings.local();
-        ServerSettings settings = new ServerSettings(host, Integer.parseInt(address.group(2)), KEY, HOSTS,
+        ServerSettings settings = new ServerSettings(host, Integer.parseInt(address.group(2)), "", HOSTS, "",
                 usual.maxRequestMb(), usual.maxRequests(), 1);
-        String key = settings.key(System.getenv()).orElseThrow(() -> new IllegalArgumentException("set the environment"
-                + " variable " + KEY + " to a random key, which the agents send to get tasks"));
+        String key = ServerKey.AGENT.read(System.getenv())
+                .orElseThrow(() -> new IllegalArgumentException("set the environment"
+                        + " variable " + ServerKey.AGENT.variable()
+                        + " to a random key, which the agents send to get tasks"));
         return Optional.of(RecordedAgents.waiting(limits, settings, key));
     }
 }

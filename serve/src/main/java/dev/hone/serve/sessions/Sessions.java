@@ -3,6 +3,7 @@ package dev.hone.serve.sessions;
 import module java.base;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.PathKeys;
+import dev.hone.serve.Request;
 
 /** The episodes of a training that agents can reach. The key of an episode opens only the address of its model. */
 final class Sessions implements PathKeys {
@@ -72,7 +73,8 @@ final class Sessions implements PathKeys {
         return session;
     }
 
-    @Override public synchronized boolean open(List<String> path, String key) {
+    @Override public synchronized boolean open(Request request, String key) {
+        List<String> path = request.path();
         if (path.size() < KEY_PATH || !path.get(0).equals("sessions") || !path.get(2).equals("v1")) { return false; }
         Session session = open.getOrDefault(path.get(1), former.get(path.get(1)));
         return session != null && session.isKey(key);

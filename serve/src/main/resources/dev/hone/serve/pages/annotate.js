@@ -1,14 +1,16 @@
 // The annotation page. What an annotator enters is kept in the browser until the server has stored it.
-import { make, ask as request } from '/pages/dom.js';
-import { markdown } from '/pages/markdown.js';
-import { reviewCards, reviewQuestion, reviewResult } from '/pages/review.js';
-import { betweenRounds, finishLabel, roundTitle } from '/pages/round.js';
+import { make, ask as request } from './dom.js';
+import { markdown } from './markdown.js';
+import { reviewCards, reviewQuestion, reviewResult } from './review.js';
+import { betweenRounds, finishLabel, roundTitle } from './round.js';
 
 const $ = id => document.getElementById(id);
 const NAME = 'hone-annotator';
 const RUN = new URLSearchParams(location.search).get('run'); // the run whose answers are rated on the board
-const UNSENT = RUN ? `hone-run/${encodeURIComponent(RUN)}/unsent` : 'hone-unsent'; // judgements that the server has not confirmed, each under a key of its own
-const DRAFT = 'hone-draft-';
+const ON_BOARD = RUN && !new URLSearchParams(location.search).has('rater'); // a rater's key does not open the board
+const PLACE = location.pathname.replace(/\/[^/]*$/, ''); // pages below different paths of a proxy share the browser's storage
+const UNSENT = PLACE + (RUN ? `hone-run/${encodeURIComponent(RUN)}/unsent` : 'hone-unsent'); // judgements that the server has not confirmed, each under a key of its own
+const DRAFT = `${PLACE}hone-draft-`;
 const WAIT = 2000;
 const KEYS = {
   rank: [['1 2 3 …', 'the next best answer'], ['=', 'the next answer is as good as the last; before all others: all are equal'], ['0', 'all are bad'],
@@ -29,7 +31,8 @@ let known = {}; // the latest status
 let busy = false;
 const notes = { trouble: [], refusal: [], server: [] };
 
-const ask = (path, body) => request(RUN ? `${path}${path.includes('?') ? '&' : '?'}run=${encodeURIComponent(RUN)}` : path, body);
+const ofRun = path => RUN ? `${path}${path.includes('?') ? '&' : '?'}run=${encodeURIComponent(RUN)}` : path;
+const ask = (path, body) => request(ofRun(path), body);
 
 /** Shows what went wrong here, or what the server tells everybody. Trouble stays until a request succeeds, and a refusal until the next action. */
 function note(kind, ...parts) {
@@ -54,7 +57,7 @@ async function insist(path, body, kept = '') {
       return answer;
     } catch (failure) {
       if (failure.status === 401) {
-        note('trouble', `Your login has ended. ${kept}`, make('a', { href: '/', target: '_blank', textContent: 'Log in again' }), '; then this page goes on.');
+        note('trouble', `Your login has ended. ${kept}`, make('a', { href: './', target: '_blank', textContent: 'Log in again' }), '; then this page goes on.');
       } else if (failure.status < 500 && ![408, 429].includes(failure.status)) {
         throw failure;
       } else { note('trouble', `The server does not answer${known.between_rounds ? ': the run has ended or was interrupted' : ''}. ${kept}The page goes on as soon as it does.`); }
@@ -129,7 +132,7 @@ function showRound(round) {
   [$('title').textContent, $('purpose').textContent] = roundTitle(round);
   $('enough').textContent = finishLabel(round);
   $('enough').hidden = round.complete && !record.item;
-  if (showRound.id !== round.id) { ask('/annotate/task').then(describe, () => undefined); }
+  if (showRound.id !== round.id) { ask('annotate/task').then(describe, () => undefined); }
   showRound.id = round.id;
 }
 
@@ -148,7 +151,7 @@ const IMAGE = /(<image:[0-9a-f]{32}>)/g;
 /** The texts and images of a message. */
 function parts(content) {
   return content.split(IMAGE).map((part, index) => index % 2 === 0 ? part
-    : make('img', { src: `/annotate/image?tag=${encodeURIComponent(part)}`, alt: 'Image of the prompt' }));
+    : make('img', { src: ofRun(`annotate/image?tag=${encodeURIComponent(part)}`), alt: 'Image of the prompt' }));
 }
 
 /** A text of a model. Its Markdown is rendered, unless the annotator wants the raw text. */
@@ -363,7 +366,7 @@ function send(state) {
 /** Sends a judgement until the server has stored it. It has an id, so that it counts once, even if two windows send it. */
 async function deliver(key, judgement) {
   try {
-    const answer = await insist('/annotate/judge', () => judgement, 'This record is kept in the browser. ');
+    const answer = await insist('annotate/judge', () => judgement, 'This record is kept in the browser. ');
     localStorage.removeItem(DRAFT + judgement.annotator + '-' + judgement.item);
     return answer;
   } catch (failure) { // the stored rating shows when the record is opened again; a written answer is kept
@@ -372,16 +375,16 @@ async function deliver(key, judgement) {
   } finally { localStorage.removeItem(key); }
 }
 
-const next = queue => insist('/annotate/next', () => ({ annotator, queue: queue ?? $('queue').value }));
+const next = queue => insist('annotate/next', () => ({ annotator, queue: queue ?? $('queue').value }));
 const load = () => alone(async () => show(await next()));
-const undo = () => alone(async () => { show(await ask('/annotate/undo', { annotator })); note('trouble'); }).then(status);
+const undo = () => alone(async () => { show(await ask('annotate/undo', { annotator })); note('trouble'); }).then(status);
 
 /** Ends the round. On the board, this also resumes a run that the board has started. */
 const finish = round => alone(async () => {
-  await ask('/annotate/finish', { annotator, round });
-  if (!RUN) { return show(await next()); }
-  const run = (await request('/board/runs')).runs.find(each => each.id === RUN);
-  if (run?.controlled && run.state === 'rated') { await request('/board/resume', { run: RUN }); }
+  await ask('annotate/finish', { annotator, round });
+  if (!ON_BOARD) { return show(await next()); }
+  const run = (await request('board/runs')).runs.find(each => each.id === RUN);
+  if (run?.controlled && run.state === 'rated') { await request('board/resume', { run: RUN }); }
   location.assign($('board').href);
 });
 
@@ -405,7 +408,7 @@ const begin = () => alone(async () => {
 }).then(status);
 
 async function status() {
-  const now = await ask('/annotate/status?annotator=' + encodeURIComponent(annotator)).catch(() => undefined);
+  const now = await ask('annotate/status?annotator=' + encodeURIComponent(annotator)).catch(() => undefined);
   if (!now) { return; }
   progress(now);
   if (!record?.item || record.round?.id === now.round?.id) { return; }
@@ -438,7 +441,7 @@ function progress(now) {
 
 async function past() {
   if (!$('past').open) { return; }
-  const { latest } = await ask('/annotate/latest?annotator=' + encodeURIComponent(annotator));
+  const { latest } = await ask('annotate/latest?annotator=' + encodeURIComponent(annotator));
   $('latest').replaceChildren(...latest.map(each => make('li', {}, make('button', { textContent: each.prompt.at(-1)?.content.replace(IMAGE, '[image] ').slice(0, 80) || each.judgement.text.slice(0, 80) || '–',
     title: 'Open again', onclick: () => show(each) }), each.judgement.state === 'done' ? '' : ` (${each.judgement.state})`)));
 }
@@ -502,9 +505,9 @@ function describe(task) {
     [make('dt', {}, ...keys.split(' ').map(textContent => make('kbd', { textContent }))), make('dd', { textContent: meaning })]));
 }
 
-$('board').hidden = !RUN;
+$('board').hidden = !ON_BOARD;
 $('board').search = location.search;
-describe(await insist('/annotate/task').catch(failure => {
+describe(await insist('annotate/task').catch(failure => {
   note('trouble', failure.message);
   throw failure;
 }));

@@ -1,8 +1,8 @@
 // The list of runs with their curves, completions, settings and logs. It is the whole of the board, and the jobs of the chat page.
-import { Chart, groups } from '/pages/curves.js';
-import { ask, make, short } from '/pages/dom.js';
-import { position, stageList, timeLeft } from '/pages/stages.js';
-import { comparedAnswers, verdictParts } from '/pages/verdict.js';
+import { Chart, groups } from './curves.js';
+import { ask, make, short } from './dom.js';
+import { position, stageList, timeLeft } from './stages.js';
+import { comparedAnswers, verdictParts } from './verdict.js';
 
 const PAUSE = 2000;
 const COLOURS = 8;
@@ -118,7 +118,7 @@ export class Board {
   }
 
   async refresh() {
-    const list = await ask('/board/runs');
+    const list = await ask('board/runs');
     this.jobs = await this.options.jobs?.();
     this.options.listed?.(list);
     if (this.folder === undefined) { this.drawn = false; }
@@ -148,7 +148,7 @@ export class Board {
       const version = [listed?.version, stage?.id, stage?.version].join();
       if (!listed || listed.version === 'none' || version === run.version) { return; }
       try {
-        const [own, ofStage] = await Promise.all([run, stage].map(each => each && ask('/board/curves?run=' + encodeURIComponent(each.id))));
+        const [own, ofStage] = await Promise.all([run, stage].map(each => each && ask('board/curves?run=' + encodeURIComponent(each.id))));
         run.data = { ...own, ...ofStage, verdict: own.verdict, view: own.view, worse: own.worse, warnings: own.warnings };
         run.version = version;
         changed = true;
@@ -253,7 +253,7 @@ export class Board {
     if (this.files.signature === signature) { return; }
     this.files.signature = signature;
     const links = downloads.map(name =>
-      make('a', { href: '/board/download?' + new URLSearchParams({ run: id, name }), download: name, textContent: name }));
+      make('a', { href: 'board/download?' + new URLSearchParams({ run: id, name }), download: name, textContent: name }));
     this.files.replaceChildren(...(exported?.state === 'running' ? ['Writing the GGUF file …'] : links));
     if (exported?.state === 'finished') { this.files.append(make('pre', { className: 'faint', textContent: exported.log })); }
     if (exported?.state === 'failed') { this.files.append(make('pre', { className: 'failure', textContent: 'The export failed.\n' + exported.log })); }
@@ -394,7 +394,7 @@ export class Board {
   async details() {
     const page = this.page;
     const runs = [...this.chosen];
-    const get = (what, run) => ask(`/board/${what}?run=${encodeURIComponent(run.id)}`).catch(() => undefined);
+    const get = (what, run) => ask(`board/${what}?run=${encodeURIComponent(run.id)}`).catch(() => undefined);
     const last = runs.at(-1);
     const content = page === 'answers' ? this.answers((await get('answers', this.latestStage(this.runs.get(last.id)) ?? last))?.answers ?? [], last)
       : page === 'log' ? this.log((await get('about', last))?.log, last)

@@ -1,7 +1,7 @@
 // The chat page. Text of people and models is set as text, except for what markdown.js renders.
-import { Board } from '/pages/board.js';
-import { ask, make } from '/pages/dom.js';
-import { markdown } from '/pages/markdown.js';
+import { Board } from './board.js';
+import { ask, make, requireSuccess } from './dom.js';
+import { markdown } from './markdown.js';
 
 const $ = id => document.getElementById(id);
 const KEPT = 'hone-rows';
@@ -312,9 +312,9 @@ async function reply(column, abort) {
     if ($(id).value !== '') { body[field] = Number($(id).value); }
   }
   try {
-    const response = await fetch('/v1/chat/completions',
+    const response = await fetch('v1/chat/completions',
       { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal: abort.signal });
-    if (!response.ok) { throw new Error((await response.json()).error.message); }
+    await requireSuccess(response);
     for await (const event of events(response.body)) {
       if (event.error) { throw new Error(event.error.message); }
       const choice = event.choices[0];
@@ -405,7 +405,7 @@ $('left').onclick = () => prefer(0);
 $('right').onclick = () => prefer(1);
 
 try {
-  const { data } = await ask('/v1/models');
+  const { data } = await ask('v1/models');
   models = data.filter(model => model.task !== 'score').map(model => model.id);
   seeing = data.filter(model => model.images).map(model => model.id);
 } catch (failure) {
@@ -414,21 +414,21 @@ try {
 }
 const kept = JSON.parse(sessionStorage.getItem(CONVERSATION) ?? 'null');
 const wanted = new URLSearchParams(location.search).getAll('model').slice(0, 2).map(model => ({ model }));
-$('back').hidden = location.pathname === '/';
+$('back').hidden = location.pathname.endsWith('/');
 $('send').disabled = !models.length;
 if (!models.length) { status('This server has no model that writes text.'); }
 restore(kept ?? { columns: wanted.length ? wanted : [{}] });
 
 /** The jobs of OpenAI's interface, by their runs on the board. */
 async function jobs() {
-  const { data } = await ask('/v1/fine_tuning/jobs?limit=1000');
+  const { data } = await ask('v1/fine_tuning/jobs?limit=1000');
   const can = { pause: ['queued', 'running'], resume: ['paused'], cancel: ['validating_files', 'queued', 'running', 'paused'] };
   return new Map(data.map(job => [job.id + '/run', {
     title: job.fine_tuned_model ?? `${job.model} ${job.user_provided_suffix ?? ''} (${job.id.slice(-8)})`,
     state: job.status,
     error: job.error?.message,
     actions: Object.keys(can).filter(name => can[name].includes(job.status))
-      .map(name => [name[0].toUpperCase() + name.slice(1), () => ask(`/v1/fine_tuning/jobs/${job.id}/${name}`, {})]),
+      .map(name => [name[0].toUpperCase() + name.slice(1), () => ask(`v1/fine_tuning/jobs/${job.id}/${name}`, {})]),
     run: { state: job.status, method: job.method.type, model: job.model, started: new Date(1000 * job.created_at).toISOString(), step: 0, share: -1,
       values: {}, changed: 1000 * job.created_at, version: 'none' },
   }]));
@@ -455,4 +455,4 @@ $('pages').onkeydown = event => {
     $('pages').querySelector('[aria-selected=true]').focus();
   }
 };
-$('pages').hidden = !(await fetch('/v1/fine_tuning/jobs?limit=1')).ok;
+$('pages').hidden = !(await fetch('v1/fine_tuning/jobs?limit=1')).ok;

@@ -1,5 +1,5 @@
 // The first rows of the form's data, with a list of the columns for each role.
-import { ask, make } from "/pages/dom.js";
+import { ask, make } from "./dom.js";
 
 const asColumns = (roles) => ({
   columns: Object.entries(roles)
@@ -62,7 +62,7 @@ export class ColumnChoice {
     this.signature = signature;
     this.preview = undefined;
     this.element.hidden = true;
-    const { preview } = data ? await ask("/board/preview", { data }).catch(() => ({})) : {}; // the form's check reports a mistake
+    const { preview } = data ? await ask("board/preview", { data }).catch(() => ({})) : {}; // the form's check reports a mistake
     if (signature !== this.signature || !preview) {
       return;
     }

@@ -1,6 +1,6 @@
 // Curves of runs over steps or time, drawn by uPlot.
-import uPlot from '/pages/uplot.js';
-import { make, short } from '/pages/dom.js';
+import uPlot from './uplot.js';
+import { make, short } from './dom.js';
 
 const UNDRAWN = /^(time|epoch|num_tokens|eval_runtime|eval_.*_per_second)$|^time\//;
 const EVALUATION = 'eval_';

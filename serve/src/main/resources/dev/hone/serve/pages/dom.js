@@ -28,9 +28,17 @@ export async function ask(path, body) {
   const [type, content] = body instanceof Blob ? ['application/octet-stream', body] : ['application/json', JSON.stringify(body)];
   const response = await fetch(path, body === undefined ? {}
     : { method: 'POST', headers: { 'Content-Type': type }, body: content });
-  const answer = await response.json();
-  if (!response.ok) { throw new Refused(response.status, answer.error); }
-  return answer;
+  await requireSuccess(response);
+  return response.json();
+}
+
+/** Throws the server's refusal. An error page of a proxy is no refusal, so its failure has no status. */
+export async function requireSuccess(response) {
+  if (response.ok) { return; }
+  const { error } = await response.json().catch(() => ({}));
+  if (error?.message) { throw new Refused(response.status, error); }
+  throw new Error(response.status === 413 ? 'A proxy refuses a request of this size. In nginx, raise client_max_body_size.'
+    : `A proxy answers with status ${response.status}. Check that the server is running.`);
 }
 
 /** A message for a page, where settings are fields and no flags. */

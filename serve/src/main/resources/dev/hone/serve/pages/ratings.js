@@ -1,5 +1,5 @@
 // The board's view of a recorder's folder: the share of good ratings for each version, and whether versions differ.
-import { ask, make } from "/pages/dom.js";
+import { ask, make } from "./dom.js";
 
 const percent = (share) => `${100 * share}%`;
 
@@ -84,7 +84,7 @@ export async function showRatings(root, name) {
     root.replaceChildren(status);
   }
   status.textContent = "Reading the feedback …";
-  const request = ask(`/board/ratings${name ? `?${new URLSearchParams({ folder: name })}` : ""}`);
+  const request = ask(`board/ratings${name ? `?${new URLSearchParams({ folder: name })}` : ""}`);
   showRatings.latest = request;
   const { folders, folder, ratings, failure } = await request.catch((error) => ({ failure: error }));
   if (request !== showRatings.latest) {

@@ -1,5 +1,5 @@
 // The cards of the task review. An entry with the score 1 accepts the proposal. With 0 it rejects it, and its text can name the right answer.
-import { make } from "/pages/dom.js";
+import { make } from "./dom.js";
 
 export function reviewQuestion({ correction, declined }) {
   return correction

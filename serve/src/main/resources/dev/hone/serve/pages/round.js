@@ -1,6 +1,6 @@
 // What the annotation page says about a round of ratings, and about the time between two rounds.
-import { make } from "/pages/dom.js";
-import { stageList, timeLeft } from "/pages/stages.js";
+import { make } from "./dom.js";
+import { stageList, timeLeft } from "./stages.js";
 
 /** The title of a round, and its purpose. */
 export function roundTitle({ compares, stage }) {

@@ -1,5 +1,5 @@
 // The stages of a pipeline with their progress, for the board and the rating page.
-import { make } from "/pages/dom.js";
+import { make } from "./dom.js";
 
 const TITLES = {
   rate: "Collect ratings",

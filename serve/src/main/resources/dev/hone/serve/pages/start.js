@@ -1,6 +1,6 @@
 // The form that starts a run. The server checks each change and returns the equivalent command line and the plan.
-import { COLUMN_KEYS, ColumnChoice } from '/pages/columns.js';
-import { ask, make, withoutFlags } from '/pages/dom.js';
+import { COLUMN_KEYS, ColumnChoice } from './columns.js';
+import { ask, make, withoutFlags } from './dom.js';
 
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
@@ -36,8 +36,8 @@ export class StartForm {
 
   /** Opens the form; about is a run whose settings are filled in. Without it, the last entries stay. */
   async open(about) {
-    this.methods ??= await ask('/board/methods');
-    this.files = { ...await ask('/board/files'), raters: ['people'] };
+    this.methods ??= await ask('board/methods');
+    this.files = { ...await ask('board/files'), raters: ['people'] };
     const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'train'];
     if (about) { this.values = { ...about.form?.settings }; }
     for (let i = 0; i < words.length; i++) {
@@ -114,7 +114,7 @@ export class StartForm {
 
   async fields() {
     const method = this.method.value;
-    const schema = await ask('/board/methods/' + encodeURIComponent(method));
+    const schema = await ask('board/methods/' + encodeURIComponent(method));
     if (method !== this.method.value) { return; } // the answer for an earlier choice can arrive last
     this.schema = schema;
     const properties = this.schema.properties;
@@ -153,7 +153,7 @@ export class StartForm {
       const [chosen] = file.files;
       if (!chosen) { return; }
       try {
-        input.value = (await ask('/board/data?name=' + encodeURIComponent(chosen.name), chosen)).file;
+        input.value = (await ask('board/data?name=' + encodeURIComponent(chosen.name), chosen)).file;
         input.dispatchEvent(new Event('input'));
       } catch (failure) { this.report({ message: failure.message, param: key }); }
     } });
@@ -214,14 +214,14 @@ export class StartForm {
       const rows = filled.data ?? filled.preferences;
       await this.columns.load(rows ?? filled.prompts, this.method.value, this.schema.properties, !rows || COLUMN_KEYS.some(key => filled[key]));
       if (missing.length || !current()) { return; }
-      const { command = '', failure } = await ask('/board/command', this.form()).catch(failure => ({ failure }));
+      const { command = '', failure } = await ask('board/command', this.form()).catch(failure => ({ failure }));
       if (!current()) { return; }
       this.command.textContent = command;
       this.go.disabled = Boolean(failure);
       this.report(failure);
       this.showPlan(failure ? [] : [{ text: 'planning the run …' }]);
       if (failure) { return; }
-      const { plan } = await ask('/board/plan', this.form()).catch(({ message }) => ({ plan: [{ text: message, warning: true }] }));
+      const { plan } = await ask('board/plan', this.form()).catch(({ message }) => ({ plan: [{ text: message, warning: true }] }));
       if (current()) { this.showPlan(plan); }
     }, PAUSE);
     this.timer = timer;
@@ -239,7 +239,7 @@ export class StartForm {
 
   async start() {
     try {
-      this.started((await ask('/board/start', this.form())).run);
+      this.started((await ask('board/start', this.form())).run);
       this.dialog.close();
     } catch (failure) { this.report(failure); }
   }

@@ -1,5 +1,5 @@
 // The verdict of a run with its checks and alternatives, and the answers that it has compared.
-import { make, withoutFlags } from "/pages/dom.js";
+import { make, withoutFlags } from "./dom.js";
 
 const check = ({ mark, title, text, interval }) =>
   make(

@@ -25,7 +25,7 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
         settings.putAll(more);
         Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class, settings),
                 ColumnSettings.defaults(), writer, System.err::println);
-        ServerSettings server = new ServerSettings("127.0.0.1", port, "", List.of(), 16, 1000, 0);
+        ServerSettings server = new ServerSettings("127.0.0.1", port, "", List.of(), "", 16, 1000, 0);
         return new AnnotationServer(annotation, WebServer.start(server, key,
                 Pages.annotation(annotation),
                 System.err::println));

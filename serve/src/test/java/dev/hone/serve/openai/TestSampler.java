@@ -70,7 +70,8 @@ final class TestSampler implements AutoCloseable {
         models.add(MODEL, model);
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(WeightRoutes.of(models, weights));
-        this.server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), 16, 1000, 0), Optional.empty(),
+        this.server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), "", 16, 1000, 0),
+                Optional.empty(),
                 routes, System.err::println);
         this.proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         proxy.setExecutor(threads);

@@ -90,8 +90,8 @@ class WeightRoutesTest {
             assertThat(new RawClient(weights).send("POST", path, "{}", "Content-Type: application/json").status())
                     .as(path).isEqualTo(401);
         }
-        assertThatThrownBy(() -> WeightRoutes.require(shared, Optional.empty(), "HONE_API_KEY"))
-                .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
+        assertThatThrownBy(() -> WeightRoutes.require(shared, Optional.empty()))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_TRAINING_KEY");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.hone.serve.Route;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
 import dev.hone.serve.board.Board;
+import dev.hone.serve.board.RaterKeys;
 import dev.hone.serve.board.RunStarter;
 import dev.hone.serve.jobs.FineTuningService;
 import dev.hone.serve.jobs.FineTuningSettings;
@@ -63,15 +64,19 @@ class RoutesPageTest {
                     + section("Models", "[`hone serve`](serve.md) has these routes.",
                             OpenAiRoutes.of(models, new Metrics()))
                     + section("New weights",
-                            "`hone serve --sampler_weights` has these routes as a [sampler](cluster.md#samplers).",
+                            "`hone serve --sampler_weights` has these routes as a [sampler](cluster.md#samplers). They"
+                                    + " need the training key.",
                             WeightRoutes.of(models, folder))
                     + section("Files and fine-tuning jobs",
-                            "`hone serve` has these routes if it offers [fine-tuning jobs](from-openai.md).",
+                            "`hone serve` has these routes if it offers [fine-tuning jobs](from-openai.md). The key of"
+                                    + " chat clients\ndoes not open them.",
                             jobs.routes())
                     + section("Recorded agents",
                             "A run has these routes while it [trains an agent](serve.md#train-an-agent).",
                             new SessionRoutes(new Sessions(), new Metrics()).routes())
-                    + section("Board", "The page of [`hone board`](board.md) uses these routes.", board.routes())
+                    + section("Board", "The page of [`hone board`](board.md) uses these routes.",
+                            Stream.concat(board.routes().stream(),
+                                    Stream.of(new RaterKeys("key").route(board, String::new))).toList())
                     + section("Annotation", "The page of [`hone annotate`](annotate.md) uses these routes.",
                             annotation.routes());
         }

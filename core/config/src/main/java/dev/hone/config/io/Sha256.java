@@ -16,4 +16,15 @@ public final class Sha256 {
 
     /** Returns the digest in lower-case hexadecimal digits. */
     public static String hex(byte[] content) { return HexFormat.of().formatHex(newDigest().digest(content)); }
+
+    /** Returns the HMAC of a text in lower-case hexadecimal digits. */
+    public static String keyed(byte[] secret, String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
+            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every Java platform has HmacSHA256", impossible);
+        }
+    }
 }

@@ -14,7 +14,7 @@ import dev.hone.text.annotation.RatingRules;
 
 /** The settings for the people who rate. The run's folder stores them, so a later call needs only the changed ones. */
 public record RatingTeam(RlhfSettings settings) {
-    private static final List<String> ADDRESS = List.of("host", "port", "allowed_hosts", "api_key_env");
+    private static final List<String> ADDRESS = List.of("host", "port", "allowed_hosts", "public_url", "api_key_env");
     private static final List<String> OTHERS = List.of("guidelines", "annotators_per_record", "enough_ratings");
 
     private Path folder() { return settings.out().resolve(AnnotationFolder.ROUNDS); }

@@ -42,7 +42,7 @@ public record RlhfSettings(
         Optional<Path> previous,
         @Setting(value = "false", doc = "Continue with people's ratings so far, instead of waiting for the open ones.")
         boolean enoughRatings,
-        @Setting(doc = "Text file with guidelines for people. The folder stores them, like the next five settings.")
+        @Setting(doc = "Text file with guidelines for people. The folder stores them, like the next six settings.")
         Optional<Path> guidelines,
         @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1.")
         Optional<Integer> annotatorsPerRecord,
@@ -52,7 +52,9 @@ public record RlhfSettings(
         Optional<Integer> port,
         @Setting(doc = "Further host names by which people reach the page.")
         List<String> allowedHosts,
-        @Setting(doc = "Environment variable with the page's key. Default: HONE_API_KEY, or else a random key.")
+        @Setting(doc = "Address at which a proxy or a tunnel offers the page, such as https://example.org/rate.")
+        Optional<String> publicUrl,
+        @Setting(doc = "Environment variable with the page's key. Default: HONE_RATER_KEY, or else a random key.")
         Optional<String> apiKeyEnv,
         @Setting(names = Setting.Names.MODEL, doc = "Your reward model, which replaces the stage reward. The gate tests it"
                 + " if there are preferences.")
@@ -99,7 +101,7 @@ public record RlhfSettings(
         boolean verbose) {
     /** The keys that do not determine the pipeline, so each call may change them. */
     static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose", "enough_ratings",
-            "guidelines", "annotators_per_record", "host", "port", "allowed_hosts", "api_key_env");
+            "guidelines", "annotators_per_record", "host", "port", "allowed_hosts", "public_url", "api_key_env");
     /** The defaults for a rater. The settings are optional, so that a pipeline's first line has only given values. */
     static final int RATINGS = 600;
     static final int ROUNDS = 1;

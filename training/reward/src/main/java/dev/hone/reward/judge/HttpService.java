@@ -92,7 +92,7 @@ public final class HttpService implements AutoCloseable {
                 .require(uri.isPresent(), key, url, "an address with a host that begins with http:// or https://")
                 .require(uri.map(URI::getUserInfo).isEmpty(), key, "a user name or password in the URL",
                         "a URL without credentials", "Name an environment variable in token_env.")
-                .require(uri.isEmpty() || !sendsToken || safe(uri.get()), key, url, "https:// when a token is sent",
+                .require(uri.isEmpty() || !sendsToken || isSafe(uri.get()), key, url, "https:// when a token is sent",
                         "Over http:// the token is not encrypted.");
     }
 
@@ -105,7 +105,8 @@ public final class HttpService implements AutoCloseable {
         }
     }
 
-    private static boolean safe(URI uri) {
+    /** Whether no network can read what is sent to this address. */
+    public static boolean isSafe(URI uri) {
         try {
             return uri.getScheme().equals("https") || uri.getHost().equals("localhost")
                     || uri.getHost().matches("[\\d.]+|\\[.*]")

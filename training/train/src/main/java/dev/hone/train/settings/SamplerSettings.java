@@ -24,6 +24,9 @@ public record SamplerSettings(
         @Setting(freeOnResume = true, doc = "Environment variable with the samplers' API key (bearer token); empty ="
                 + " no key.")
         String samplerTokenEnv,
+        @Setting(value = "false", freeOnResume = true, needs = "samplers", doc = "Send the key to other machines over"
+                + " http://, where the network can read it.")
+        boolean samplerPlainHttp,
         @Setting(value = "300", above = 0, freeOnResume = true, needs = "samplers", doc = "Seconds to wait if no"
                 + " sampler answers. Then the run ends with a checkpoint.")
         double samplerTimeout,
@@ -45,16 +48,31 @@ public record SamplerSettings(
     public SamplerSettings {
         samplers = List.copyOf(samplers);
         Checks checks = Checks.ranges(SamplerSettings.class, samplers, samplerWeights, samplerFormat, samplerTokenEnv,
-                samplerTimeout, samplerRequestTimeout, samplerConcurrency, samplerTolerance);
+                samplerPlainHttp, samplerTimeout, samplerRequestTimeout, samplerConcurrency, samplerTolerance);
         Set<String> seen = new HashSet<>();
         for (String url : samplers) {
-            HttpService.require(checks, "samplers", url, false) // servers in a cluster rarely have certificates
+            HttpService.require(checks, "samplers", url, false)
                     .require(seen.add(root(url)), "samplers", url, "each address once");
         }
         boolean chosen = samplerWeights.isPresent() || samplerFormat.isPresent() || !samplerTokenEnv.isEmpty()
                 || samplerTolerance.isPresent();
         checks.require(!samplers.isEmpty() || !chosen, "samplers", "nothing",
                 "an address, because other settings of the samplers are set").done();
+    }
+
+    /**
+     * Reads the samplers' key.
+     *
+     * @throws dev.hone.config.ConfigException if it is missing, or if it would travel without encryption
+     */
+    public Optional<String> token() {
+        Checks checks = new Checks();
+        samplers.forEach(url -> checks.require(
+                samplerTokenEnv.isEmpty() || samplerPlainHttp || HttpService.isSafe(URI.create(url)), "samplers", url,
+                "https:// or this machine when a key is sent", "Over http:// the key is not encrypted. Use a proxy with"
+                        + " HTTPS or an SSH tunnel, or set sampler_plain_http if you trust the network."));
+        checks.done();
+        return HttpService.token("sampler_token_env", samplerTokenEnv);
     }
 
     /** The settings of a run; without addresses if it has none. */

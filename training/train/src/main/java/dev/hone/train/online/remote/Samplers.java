@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.reward.judge.HttpService;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.RemoteSampler;
 import dev.hone.rollout.Request;
@@ -65,7 +64,7 @@ public final class Samplers implements AutoCloseable {
                 probe, settings.samplerTolerance());
         this.servers = settings.roots().stream().filter(root -> run.ranks().isFirst())
                 .map(root -> new SamplerServer(root, settings,
-                        HttpService.token("sampler_token_env", settings.samplerTokenEnv()), new SamplerChecks(expected),
+                        settings.token(), new SamplerChecks(expected),
                         folder::isOfThisRun, GenerationDefaults.suppressed(policy)))
                 .toList();
     }
