@@ -25,7 +25,7 @@ class RecorderKillTest {
     static final class Service {
         public static void main(String[] arguments) {
             try (Recorder recorder = Recorder.open(Path.of(arguments[0]))) {
-                RecorderTest.rows(arguments[0], FeedbackForm.LABELS); // reading must not release the lock
+                RecorderTest.rows(arguments[0], FeedbackForm.REPLY_JUDGEMENTS); // reading must not release the lock
                 try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                     for (int i = 0; i < Integer.parseInt(arguments[1]); i++) {
                         threads.execute(() -> serve(recorder, Integer.parseInt(arguments[2])));
@@ -65,7 +65,8 @@ class RecorderKillTest {
             } finally {
                 process.destroyForcibly().waitFor();
             }
-            assertThat(new HashSet<>(RecorderTest.rows(folder, FeedbackForm.LABELS))).containsAll(acknowledged);
+            assertThat(new HashSet<>(RecorderTest.rows(folder, FeedbackForm.REPLY_JUDGEMENTS)))
+                    .containsAll(acknowledged);
         }
         Recorder.open(folder).close();
     }
@@ -84,7 +85,8 @@ class RecorderKillTest {
         assertThat(acknowledged).hasSizeBetween(50, 700);
         assertThat(out.getLast()).isEqualTo("failures " + (800 - acknowledged.size()));
         assertThat(log).contains("loses replies", "loses feedback").doesNotContain(PRIVATE);
-        assertThat(RecorderTest.rows(folder, FeedbackForm.LABELS)).containsExactlyInAnyOrderElementsOf(acknowledged);
+        assertThat(RecorderTest.rows(folder, FeedbackForm.REPLY_JUDGEMENTS))
+                .containsExactlyInAnyOrderElementsOf(acknowledged);
         try (Recorder recorder = Recorder.open(folder)) {
             assertThat(recorder.rate(recorder.record("m", "q", "a"), true)).isTrue();
         }

@@ -39,7 +39,8 @@ class RecorderTest {
         for (Path file : DataFiles.find(DataFolder.forTraining(List.of(input.toString())))) {
             try (RowReader reader = DataFiles.open(file, false, form)) {
                 for (Optional<Row> row = reader.next(); row.isPresent(); row = reader.next()) {
-                    rows.add(row.get().fields().valueStream().map(RecorderTest::text).collect(Collectors.joining("|")));
+                    rows.add(row.get().fields().without(FeedbackForm.RATING).valueStream().map(RecorderTest::text)
+                            .collect(Collectors.joining("|")));
                 }
             }
         }
@@ -73,9 +74,8 @@ class RecorderTest {
             recorder.rate(recorder.record("m", " ", "h"), true);
             assertThat(rows(folder, FeedbackForm.DEMONSTRATIONS)).containsExactly("liked|b", "corrected|right",
                     "confirmed|e");
-            assertThat(rows(folder, FeedbackForm.PAIRS)).containsExactly("corrected|right|d");
-            assertThat(rows(folder, FeedbackForm.LABELS)).containsExactly("liked|b|true", "changed|c|false",
-                    "corrected|right|true", "corrected|d|false", "confirmed|e|true");
+            assertThat(rows(folder, FeedbackForm.REPLY_JUDGEMENTS)).containsExactly("liked|b|true", "changed|c|false",
+                    "corrected|right|true", "corrected|d|false", "confirmed|e|true", "neutral|f|false", "cut|g|true");
             assertThat(rows(folder, FeedbackForm.RECORDS)).hasSize(7).contains("unrated|a", "corrected|d");
         }
     }
@@ -149,8 +149,8 @@ class RecorderTest {
             recorder.correct(recorder.record("m", prompt, "the secret"), new Triage(Team.BILLING, "secret"));
         }
         assertThat(stored()).doesNotContain("secret", "5550170").contains("\"limit\":3", "\"tool_call_id\":\"c1\"");
-        assertThat(rows(folder, FeedbackForm.PAIRS))
-                .containsExactly("X|{\"team\":\"BILLING\",\"contact\":\"X\"}|the X");
+        assertThat(rows(folder, FeedbackForm.REPLY_JUDGEMENTS))
+                .containsExactly("X|{\"team\":\"BILLING\",\"contact\":\"X\"}|true", "X|the X|false");
         try (RowReader reader = DataFiles.open(folder.resolve("records.jsonl"), false)) {
             assertThat(reader.next().orElseThrow().fields().at("/prompt/2/tool_calls/0/function/name").asString())
                     .isEqualTo("find");

@@ -18,7 +18,7 @@ class StoredFeedbackTest {
         }
         String replies = folder + "#replies";
         assertThat(rows(replies, FeedbackForm.RECORDS)).hasSize(4);
-        assertThat(rows(replies, FeedbackForm.LABELS)).map(row -> row.substring(row.indexOf('|') + 1))
+        assertThat(rows(replies, FeedbackForm.REPLY_JUDGEMENTS)).map(row -> row.substring(row.indexOf('|') + 1))
                 .containsExactly("Paris|true", "Madrid|false", "Madrid|true", "Rome|false");
         assertThat(rows(folder + "#classes", FeedbackForm.DEMONSTRATIONS)).containsExactly("I paid twice!|billing",
                 "My parcel is late.|shipping");

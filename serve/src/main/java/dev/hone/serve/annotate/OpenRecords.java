@@ -1,6 +1,8 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.stored.StoredOrders;
 import dev.hone.serve.Json;
 import dev.hone.text.annotation.Item;
 import tools.jackson.core.JacksonException;
@@ -15,15 +17,16 @@ final class OpenRecords {
 
     private final Path file;
     private final Map<String, Map<String, Instant>> byAnnotator = new HashMap<>();
-    /** By annotator, the records that were opened in the {@linkplain Item#legacyOrder order of earlier versions}. */
-    private final Map<String, List<String>> legacy = new HashMap<>();
+    /** By annotator, the seeds of the records that were opened with another order of their answers than usual. */
+    private final Map<String, JsonNode> seeds = new HashMap<>();
 
     /** Reads the file if it exists. */
     OpenRecords(Path file) {
         this.file = file;
         try (Stream<String> lines = Files.isRegularFile(file) ? Files.lines(file) : Stream.empty()) {
             lines.forEach(this::read);
-            Files.write(file, byAnnotator.keySet().stream().map(this::row).toList());
+            AtomicFiles.replace(file, byAnnotator.keySet().stream().map(each -> row(each) + "\n")
+                    .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException | UncheckedIOException unreadable) {
             byAnnotator.clear(); // then some records are annotated once more than needed
         }
@@ -37,9 +40,7 @@ final class OpenRecords {
                     Instant.parse(item.getValue().asString(""))));
             String annotator = row.path("annotator").asString("");
             byAnnotator.put(annotator, items);
-            legacy.put(annotator, row.has("legacy_order")
-                    ? row.path("legacy_order").valueStream().map(each -> each.asString("")).toList()
-                    : List.copyOf(items.keySet()));
+            seeds.put(annotator, StoredOrders.seeds(row));
         } catch (JacksonException | DateTimeException killed) {
             return; // the writer of this row was killed
         }
@@ -48,15 +49,15 @@ final class OpenRecords {
     private String row(String annotator) {
         Map<String, String> items = new TreeMap<>();
         byAnnotator.getOrDefault(annotator, Map.of()).forEach((item, since) -> items.put(item, since.toString()));
-        return Json.text(Json.object("annotator", annotator, "items", items, "legacy_order",
-                legacy.getOrDefault(annotator, List.of())));
+        return Json.text(Json.object("annotator", annotator, "items", items, "seeds", seeds(annotator)));
     }
+
+    private JsonNode seeds(String annotator) { return seeds.getOrDefault(annotator, Json.MAPPER.createObjectNode()); }
 
     /** The order in which an annotator sees the answers. */
     List<Integer> order(Item item, String annotator) {
-        return legacy.getOrDefault(annotator, List.of()).contains(item.id())
-                ? item.legacyOrder(annotator)
-                : item.order(annotator);
+        JsonNode seed = seeds(annotator).path(item.id());
+        return seed.isIntegralNumber() ? item.shuffled(seed.asLong()) : item.order(annotator);
     }
 
     boolean isOpen(String item, String annotator) {

@@ -14,7 +14,7 @@ import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.serve.StoredWarnings;
+import dev.hone.stored.StoredWarnings;
 import dev.hone.serve.openai.ScoringModel;
 import dev.hone.train.report.MetricTitle;
 import dev.hone.train.report.WorseAnswers;

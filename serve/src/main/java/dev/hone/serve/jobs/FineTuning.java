@@ -7,7 +7,7 @@ import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderException;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
-import dev.hone.serve.StoredWarnings;
+import dev.hone.stored.StoredWarnings;
 import dev.hone.serve.files.FileStore;
 import dev.hone.serve.files.Ids;
 import dev.hone.serve.files.Page;

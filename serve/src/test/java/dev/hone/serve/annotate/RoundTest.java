@@ -98,12 +98,13 @@ class RoundTest {
         RatingFolder folder = ask(200);
         List<Item> items = folder.asked().stream().map(AnswerSet::item).toList();
         assertThat(items).filteredOn(item -> item.order("rater1").equals(item.order("rater2"))).hasSizeBetween(75, 125);
-        Item open = items.stream().filter(item -> !item.order("A").equals(item.legacyOrder("A"))).findFirst()
+        Function<Item, List<Integer>> shown = item -> item.shuffled(31L * item.id().hashCode() + "A".hashCode());
+        Item open = items.stream().filter(item -> !item.order("A").equals(shown.apply(item))).findFirst()
                 .orElseThrow();
         Path file = Files.writeString(run.resolve("open.jsonl"),
                 Json.text(Map.of("annotator", "A", "items", Map.of(open.id(), Instant.EPOCH.toString()))));
         new OpenRecords(file).set("A", Map.of());
-        assertThat(new OpenRecords(file).order(open, "A")).isEqualTo(open.legacyOrder("A"));
+        assertThat(new OpenRecords(file).order(open, "A")).isEqualTo(shown.apply(open));
     }
 
     @Test

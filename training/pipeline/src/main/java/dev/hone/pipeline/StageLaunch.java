@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
@@ -19,7 +20,6 @@ import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.MessageStream;
 import dev.hone.train.report.RunHistory;
-import dev.hone.train.report.Verdict;
 import dev.hone.train.run.TrainingJob;
 
 /** Runs a stage on several devices, as {@code hone launch} does, or on the ranks of a cluster. */
@@ -81,7 +81,7 @@ final class StageLaunch {
                         "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
             }
         }
-        if (end.died() || Verdict.read(stage.folder()).isEmpty()) { return Outcome.UNFINISHED; }
+        if (end.died() || StoredVerdict.read(stage.folder()).isEmpty()) { return Outcome.UNFINISHED; }
         RunHistory history = RunHistory.read(new RunFolder(stage.folder()).metrics());
         Map<String, Double> numbers = history.results(history.lastStep());
         // The saved weights may be those of an earlier evaluation, which only the ranks know.

@@ -80,12 +80,8 @@ public record Item(String id, List<Message> prompt, List<String> answers, String
                 Sha256.newDigest().digest((id + "\n" + annotator).getBytes(StandardCharsets.UTF_8))).getLong());
     }
 
-    /** The order of earlier versions, for the records that they have left open in a browser. */
-    public List<Integer> legacyOrder(String annotator) {
-        return shuffled(31L * id.hashCode() + annotator.hashCode());
-    }
-
-    private List<Integer> shuffled(long seed) {
+    /** The order of the answers for a seed. */
+    public List<Integer> shuffled(long seed) {
         List<Integer> order = new ArrayList<>(IntStream.range(0, answers.size()).boxed().toList());
         Collections.shuffle(order, new Random(seed));
         return order;

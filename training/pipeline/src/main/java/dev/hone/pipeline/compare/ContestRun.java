@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.config.Config;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
@@ -128,7 +129,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
 
     private List<Verdict.Check> checks(int model) {
         return settings().stage(CompareStage.models(config).get(model)).filter(_ -> model > 0)
-                .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder))).map(Verdict::checks)
+                .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
+                .map(Verdict::checks)
                 .orElse(List.of());
     }
 }

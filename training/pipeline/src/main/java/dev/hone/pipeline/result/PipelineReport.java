@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelineStage;
@@ -23,7 +24,7 @@ record PipelineReport(PipelineRun run) {
         ReportPage page = choice.map(each -> each.page(verdict).subtitle(verdict.headline() + ". " + origin + "."))
                 .orElseGet(() -> verdict.header("Pipeline", verdict.headline()).subtitle(origin));
         run.result().filter(_ -> choice.isEmpty()).flatMap(PipelineResult::stage).map(PipelineStage::folder)
-                .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
+                .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
                 .ifPresent(ofResult -> ofResult.addAnswers(page));
         Map<Path, String> reports = new LinkedHashMap<>();
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
@@ -33,7 +34,7 @@ record PipelineReport(PipelineRun run) {
             if (choice.isEmpty()) { WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()); }
             RunFolder folder = new RunFolder(stage.folder());
             if (Files.isRegularFile(folder.report())) {
-                Optional<Verdict> own = Verdict.read(stage.folder()).filter(_ -> choice.isEmpty());
+                Optional<Verdict> own = StoredVerdict.read(stage.folder()).filter(_ -> choice.isEmpty());
                 reports.put(out.toAbsolutePath().relativize(folder.report().toAbsolutePath()),
                         stage.name() + own.map(each -> " · " + each.headline()).orElse(""));
             }

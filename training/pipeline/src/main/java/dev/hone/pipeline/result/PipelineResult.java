@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.PipelinePlan;
@@ -53,8 +54,8 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
             Optional<PipelineStage> stage = passed.stream()
                     .filter(each -> each.name().equals(name) && !each.lacksResult()).findFirst();
             if (stage.isEmpty()) { continue; }
-            Verdict verdict = Verdict.read(stage.get().folder()).orElse(Verdict.unchecked("it has no verdict"));
-            if (verdict.improves() || name.equals(names.getLast())) {
+            Verdict verdict = StoredVerdict.read(stage.get().folder()).orElse(Verdict.unchecked("it has no verdict"));
+            if (StoredVerdict.improves(stage.get().folder()) || name.equals(names.getLast())) {
                 return Optional.of(new PipelineResult(stage.get().model(), stage, FROM + name + rejected,
                         passed.stream().filter(each -> !(each.kind() instanceof CompareStage))
                                 .filter(each -> rejected.isEmpty() || leadsTo(each, stage.get(), passed)).toList()));
@@ -76,7 +77,7 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
     }
 
     Verdict verdict() {
-        return comparison().filter(_ -> checkedBy.size() == 1).flatMap(Verdict::read)
+        return comparison().filter(_ -> checkedBy.size() == 1).flatMap(StoredVerdict::read)
                 .orElseGet(() -> PipelineVerdict.of(checkedBy));
     }
 

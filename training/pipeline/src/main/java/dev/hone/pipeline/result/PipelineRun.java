@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
@@ -102,7 +103,7 @@ public final class PipelineRun {
         if (results.stream().anyMatch(each -> each.state() != StageResult.State.ALREADY_DONE)) {
             return Optional.empty();
         }
-        return Verdict.read(out()).filter(stored -> stored.headline().equals(now.headline())
+        return StoredVerdict.read(out()).filter(stored -> stored.headline().equals(now.headline())
                 && stored.published().checks().equals(now.published().checks()));
     }
 
@@ -138,7 +139,8 @@ public final class PipelineRun {
                 .map(each -> results.get(stages().indexOf(each)));
         Optional<Path> folder = source.map(each -> each.stage().folder());
         long steps = folder.map(run -> RunHistory.read(new RunFolder(run).metrics()).lastStep()).orElse(0L);
-        List<BeforeAfter> samples = result().flatMap(PipelineResult::comparison).or(() -> folder).flatMap(Verdict::read)
+        List<BeforeAfter> samples = result().flatMap(PipelineResult::comparison).or(() -> folder)
+                .flatMap(StoredVerdict::read)
                 .stream().flatMap(each -> each.answers().stream())
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
         RunVerdict verdict = verdict().published();

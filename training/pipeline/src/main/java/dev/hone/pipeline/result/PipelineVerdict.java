@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
@@ -49,8 +50,8 @@ public final class PipelineVerdict {
         Map<String, String> deciding = new LinkedHashMap<>();
         Map<String, Set<String>> lasting = new HashMap<>();
         for (PipelineStage stage : stages) {
-            Optional<Verdict> whole = Verdict.readOfBaseline(stage.folder());
-            Optional<Verdict> verdict = whole.or(() -> Verdict.read(stage.folder()));
+            Optional<Verdict> whole = StoredVerdict.readOfBaseline(stage.folder());
+            Optional<Verdict> verdict = whole.or(() -> StoredVerdict.read(stage.folder()));
             if (verdict.isEmpty()) { continue; }
             all.put(stage.name(), verdict.get());
             if (stage.makesModel()) { lasting.put(stage.name(), UNTIL_COMPARED); }

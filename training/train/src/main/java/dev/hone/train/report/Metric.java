@@ -36,7 +36,7 @@ public enum Metric {
     }
 
     /** The metric with a {@link #key}. An unknown one is shown as a reward. */
-    static Metric of(String key) {
+    public static Metric of(String key) {
         return Stream.of(values()).filter(metric -> metric.key().equals(key)).findFirst().orElse(REWARD);
     }
 

@@ -32,11 +32,6 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                 Map.of());
     }
 
-    /** A page with a verdict as its headline, and with the answers of the verdict. */
-    public ReportPage page(String title, String subtitle, RunVerdict verdict) {
-        return page(title, verdict.headline(), subtitle, LegacyVerdict.values(verdict), WorseAnswers.NONE, Map.of());
-    }
-
     /** @param tables of the method, by heading */
     @Internal
     public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,

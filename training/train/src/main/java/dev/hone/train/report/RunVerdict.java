@@ -1,5 +1,8 @@
 package dev.hone.train.report;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -64,6 +67,10 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
 
         /** The name without an alternative, as {@link RunVerdict#findings} has it. */
         public String kind() { return name.split(OF, 2)[0]; }
+
+        private Optional<Alternative> comparison() {
+            return change.filter(_ -> name.contains(OF)).map(each -> each.against(name.split(OF, 2)[1]));
+        }
     }
 
     /**
@@ -94,7 +101,10 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
 
     /** The alternatives that the model was compared with, the strongest first. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-    public List<Alternative> alternatives() { return LegacyVerdict.values(this).alternatives(); }
+    public List<Alternative> alternatives() {
+        return checks.stream().flatMap(check -> check.comparison().stream()).sorted(Comparator
+                .comparingDouble(each -> Metric.of(each.metric()).sign() * (each.model() - each.value()))).toList();
+    }
 
     /** The headline without the verdict at its beginning. */
     public String reason() { return headline.substring(headline.indexOf(':') + 1).strip(); }
@@ -112,5 +122,21 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     }
 
     /** The checks with the strongest alternative, the headline and the advice, for a terminal. */
-    public List<String> lines() { return LegacyVerdict.values(this).lines(); }
+    public List<String> lines() { return lines(checks.stream().filter(this::isMain)); }
+
+    /** Of the alternatives, only the strongest one and failed checks count as main checks. */
+    boolean isMain(Check check) {
+        return check.failed || check.comparison().isEmpty()
+                || check.comparison().equals(alternatives().stream().findFirst());
+    }
+
+    List<String> lines(Stream<Check> shown) {
+        List<String> lines = new ArrayList<>();
+        shown.filter(check -> !check.kind().equals("note")).forEach(check -> lines
+                .add("  " + check.kind().replace('_', ' ') + (check.failed ? " (failed): " : ": ") + check.text));
+        lines.add("verdict: " + verdict + ": " + reason());
+        checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));
+        if (!advice.isEmpty()) { lines.add("next: " + advice); }
+        return lines;
+    }
 }

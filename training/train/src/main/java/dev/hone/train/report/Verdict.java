@@ -16,10 +16,9 @@ import tools.jackson.databind.node.ObjectNode;
  * {@code verdict.json} has the keys of both records.
  *
  * @param checkpoint after a collapse, the folder with the last healthy weights
- * @param inherited only in older files: findings that did not keep the model from being the result of its pipeline
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
-        Optional<String> checkpoint, List<String> inherited) {
+        Optional<String> checkpoint) {
     /** Begins the reason of a comparison that has run without a decision. */
     public static final String UNDECIDED = "no clear difference yet";
     static final String OF_BASELINE = "verdict-baseline.json";
@@ -29,7 +28,6 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         Stream.of(verdict, reason, next).forEach(Objects::requireNonNull);
         checks = List.copyOf(checks);
         answers = List.copyOf(answers);
-        inherited = inherited == null ? List.of() : List.copyOf(inherited);
     }
 
     /** The result of a check. */
@@ -79,13 +77,10 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
                     failed() && counts, sentence() + interval().map(" (%s)"::formatted).orElse(""), change);
         }
 
-        private Optional<RunVerdict.Alternative> comparison() {
-            return alternative.flatMap(name -> change.map(each -> each.against(name)));
-        }
     }
 
     public static Verdict of(Outcome outcome, String reason, List<Check> checks, Advice next) {
-        return new Verdict(outcome, reason, checks, next, List.of(), Optional.empty(), List.of());
+        return new Verdict(outcome, reason, checks, next, List.of(), Optional.empty());
     }
 
     public static Verdict unchecked(String reason) { return of(Outcome.UNCHECKED, reason, List.of(), Advice.NONE); }
@@ -93,18 +88,15 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     /** The verdict of a check that was interrupted, or that lacked time, memory or a service. A resumed run completes it. */
     public static Verdict unfinished(String cause) { return unchecked(cause + RESUME); }
 
-    /** The reason marks such a verdict, because older files have no other sign of it. */
+    /** The reason marks such a verdict. */
     public boolean isUnfinished() {
         return verdict == Outcome.UNCHECKED
-                && (reason.endsWith(RESUME) || reason.endsWith(RESUME + " when the machine is idle"));
+                && reason.endsWith(RESUME);
     }
 
     public Verdict with(List<Answer> shown, Optional<String> healthy) {
-        return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);
+        return new Verdict(verdict, reason, checks, next, shown, healthy);
     }
-
-    /** Whether the training has brought a gain and no new finding. */
-    public boolean improves() { return verdict == Outcome.BETTER || !inherited.isEmpty(); }
 
     public String headline() {
         return (isUndecided() ? "Undecided" : verdict.name().charAt(0) + verdict.toString().substring(1)) + ": "
@@ -119,10 +111,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     }
 
     /** The alternatives that the model was compared with, the strongest first. */
-    public List<RunVerdict.Alternative> alternatives() {
-        return checks.stream().flatMap(check -> check.comparison().stream()).sorted(Comparator
-                .comparingDouble(each -> Metric.of(each.metric()).sign() * (each.model() - each.value()))).toList();
-    }
+    public List<RunVerdict.Alternative> alternatives() { return published().alternatives(); }
 
     /** The form that programs get. */
     public RunVerdict published() {
@@ -130,15 +119,14 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
                 next.text(), checkpoint);
     }
 
-    /** Reads the verdict of a run, an evaluation or a pipeline; empty if the folder has no readable one. */
-    public static Optional<Verdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
+    /** Reads a verdict in today's format. For folders of any version, use {@code StoredVerdict}. */
+    public static Optional<Verdict> read(Path folder) {
+        return CheckpointJson.readIfValid(new RunFolder(folder).verdict(), Verdict.class);
+    }
 
     /** Reads the comparison of a run's model with its {@code verdict_first_model} and its {@code verdict_baseline}. */
-    public static Optional<Verdict> readOfBaseline(Path folder) { return readFile(folder.resolve(OF_BASELINE)); }
-
-    private static Optional<Verdict> readFile(Path file) {
-        return CheckpointJson.readIfValid(file, Verdict.class)
-                .or(() -> CheckpointJson.readIfValid(file, RunVerdict.class).map(LegacyVerdict::values));
+    public static Optional<Verdict> readOfBaseline(Path folder) {
+        return CheckpointJson.readIfValid(folder.resolve(OF_BASELINE), Verdict.class);
     }
 
     public void write(Path folder) { writeFile(new RunFolder(folder).verdict()); }
@@ -157,25 +145,12 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
 
     /** Leaves out the alternatives, except for the strongest one and for failed checks. */
     List<Check> mainChecks() {
-        Optional<RunVerdict.Alternative> strongest = alternatives().stream().findFirst();
-        return checks.stream()
-                .filter(check -> check.failed() || check.comparison().isEmpty() || check.comparison().equals(strongest))
-                .toList();
+        RunVerdict published = published();
+        return checks.stream().filter(check -> check.failed() || published.isMain(check.published())).toList();
     }
 
     /** The main checks, the outcome and the advice, for a terminal. */
-    public List<String> lines() {
-        List<String> lines = new ArrayList<>();
-        for (Check check : mainChecks()) {
-            if (check.kind().equals("note")) { continue; }
-            RunVerdict.Check shown = check.published();
-            lines.add("  " + check.kind().replace('_', ' ') + (shown.failed() ? " (failed): " : ": ") + shown.text());
-        }
-        lines.add("verdict: " + verdict + ": " + reason);
-        checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));
-        if (!next.isEmpty()) { lines.add("next: " + next.text()); }
-        return lines;
-    }
+    public List<String> lines() { return published().lines(mainChecks().stream().map(Check::published)); }
 
     /** A page that begins with a headline, the advice, the checks and the alternatives. */
     public ReportPage page(String title, String headline) { return addChecks(header(title, headline)); }

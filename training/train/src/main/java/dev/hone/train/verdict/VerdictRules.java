@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.text.data.ClassNames;
@@ -293,19 +294,21 @@ public final class VerdictRules {
 
     /** A gain by a reward model is meaningless if its own run has found it no better than chance. */
     private static Stream<CheckResult> scorer(Path model) {
-        Optional<Verdict> run = model.endsWith("model") ? Verdict.read(RunFiles.folderOf(model)) : Optional.empty();
+        Optional<RunVerdict> run = model.endsWith("model")
+                ? RunVerdict.read(RunFiles.folderOf(model))
+                : Optional.empty();
         String source = "the scores come from " + model + ", which ";
         if (run.filter(each -> each.findings().contains(CheckName.CHANCE.key())).isPresent()) {
             return Stream.of(CheckResult.of(CheckName.CHANCE, Status.FAILED, source + "is no better than chance"));
         }
-        return run.stream().filter(each -> each.verdict() == Outcome.UNCHECKED && !beatsChance(each))
+        return run.stream().filter(each -> each.verdict() == Outcome.UNCHECKED && !beatsChance(each.alternatives()))
                 .map(_ -> CheckResult.doubtful(CheckName.CHANCE,
                         source + "has not been shown to beat chance on new rows"));
     }
 
     /** A base that already knows the task leaves a run without a clear gain, but far above a coin. */
-    static boolean beatsChance(Verdict run) {
-        return run.alternatives().stream()
+    static boolean beatsChance(List<RunVerdict.Alternative> alternatives) {
+        return alternatives.stream()
                 .anyMatch(each -> each.name().equals(Alternative.COIN.key()) && each.low() > 0);
     }
 

@@ -3,6 +3,9 @@ package dev.hone.train.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.tensor.Machine;
 import dev.hone.train.Markup;
 import dev.hone.train.checkpoint.FileDigest;
@@ -85,12 +88,14 @@ class RunReportTest {
                 new RunVerdict.Check("collapse", false, "no sign in 40 answers"),
                 new RunVerdict.Check("forgetting", false, "not checked: " + EVIL),
                 new RunVerdict.Check("answers", false, "9 words")), List.of(), EVIL, Optional.empty());
+        RunFiles.replace(folder.resolve("verdict.json"), CheckpointJson.bytes(verdict));
         WorseAnswers worse = new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", EVIL)),
                 List.of(new RunVerdict.Answer("2+2?", "4", "4", "Three.")));
         worse.write(folder);
         String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), folder.resolve("none"),
                 Map.of(), Map.of())
-                .page("x", verdict.headline(), "", LegacyVerdict.values(verdict), WorseAnswers.read(folder), Map.of())
+                .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder),
+                        Map.of())
                 .html();
 
         Document page = Markup.parse(html);

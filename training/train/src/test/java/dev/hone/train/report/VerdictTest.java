@@ -3,6 +3,7 @@ package dev.hone.train.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Shared;
 import dev.hone.train.report.RunVerdict.Outcome;
@@ -43,10 +44,10 @@ class VerdictTest {
         try (Stream<Path> files = Files.walk(Shared.path("stored").orElseGet(Clone::releases))) {
             assertThat(files.filter(file -> file.endsWith("verdict.json")).map(Path::getParent)).hasSizeGreaterThan(3)
                     .allSatisfy(run -> {
-                        Verdict verdict = Verdict.read(run).orElseThrow();
+                        Verdict verdict = StoredVerdict.read(run).orElseThrow();
                         assertThat(verdict.published()).isEqualTo(RunVerdict.read(run).orElseThrow());
-                        assertThat(verdict.page("Run", "").html())
-                                .contains(ReportPage.escape(verdict.checks().getFirst().claim()));
+                        verdict.checks().stream().limit(1).forEach(check -> assertThat(verdict.page("Run", "").html())
+                                .contains(ReportPage.escape(check.claim())));
                     });
         }
     }

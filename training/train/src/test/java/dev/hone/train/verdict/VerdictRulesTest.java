@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
@@ -44,9 +45,9 @@ class VerdictRulesTest {
     @Test
     void aScorerWithoutAClearGainCanStillBeatChance() {
         assertThat(VerdictRules.beatsChance(verdict(answers(76, 100), answers(80, 100), RowKind.HELD_OUT,
-                Map.of(Alternative.COIN, answers(50, 100))))).isTrue();
+                Map.of(Alternative.COIN, answers(50, 100))).alternatives())).isTrue();
         assertThat(VerdictRules.beatsChance(verdict(answers(50, 100), answers(52, 100), RowKind.HELD_OUT,
-                Map.of(Alternative.COIN, answers(50, 100))))).isFalse();
+                Map.of(Alternative.COIN, answers(50, 100))).alternatives())).isFalse();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -155,7 +156,7 @@ class VerdictRulesTest {
     void aVerdictOfTheFirstFormatOpens() {
         Optional<Path> stored = Shared.path("stored/681f359d/classes-finished");
         assumeTrue(stored.isPresent());
-        Verdict verdict = Verdict.read(stored.get()).orElseThrow();
+        Verdict verdict = StoredVerdict.read(stored.get()).orElseThrow();
         assertThat(verdict.alternatives()).isEmpty();
         assertThat(verdict.lines()).hasSizeGreaterThan(verdict.checks().size());
     }

@@ -4,15 +4,11 @@ package dev.hone.text.data.file;
 public enum FeedbackForm {
     /** Corrections, and replies that were rated good: {@code prompt} and {@code completion}, or {@code text} and {@code label}. */
     DEMONSTRATIONS,
-    /** Each correction as {@code chosen}, and its reply as {@code rejected}. Only for resumed runs. */
-    PAIRS,
-    /** Corrections and rated replies, with {@code label} true or false. Only for resumed runs. */
-    LABELS,
     /** All replies and classes as {@code completion}, without their feedback. */
     RECORDS,
     /** A row for each judgement of a reply or class: the columns of {@link #DEMONSTRATIONS}, and {@link #RATING}. */
     JUDGEMENTS,
-    /** A row for each judgement of a reply: the columns of {@link #LABELS}, and {@link #RATING}. */
+    /** A row for each judgement of a reply: {@code prompt}, {@code completion}, {@code label} true or false, and {@link #RATING}. */
     REPLY_JUDGEMENTS;
 
     /** The column with a judgement's {@code value} from 0 to 1, and the marks {@code truncated} and {@code redacted}. */

@@ -103,24 +103,17 @@ final class FeedbackRows extends RowReader {
         List<String> corrections = done.stream().map(Judgement::text).filter(text -> !text.isBlank()).distinct()
                 .toList();
         List<String> good = new ArrayList<>(corrections);
-        List<String> bad = new ArrayList<>();
         for (int i = 0; i < item.answers().size(); i++) {
             String answer = item.answers().get(i);
             if (answer.isBlank() || corrections.contains(answer.strip())) { continue; }
             double rating = !corrections.isEmpty() ? 0 : ratings.isEmpty() ? NEUTRAL : ratings.get(i);
             if (rating > NEUTRAL && !item.truncated().contains(answer)) { good.add(answer); }
-            if (rating < NEUTRAL) { bad.add(answer); }
         }
         if (form == FeedbackForm.RECORDS) {
             item.answers().stream().filter(answer -> !answer.isBlank())
-                    .forEach(answer -> row(item, "completion", answer));
-        } else if (form == FeedbackForm.DEMONSTRATIONS) {
+                    .forEach(answer -> row(item, answer));
+        } else {
             good.forEach(answer -> demonstration(recorded, answer));
-        } else if (!recorded.isClass() && form == FeedbackForm.LABELS) {
-            good.forEach(answer -> row(item, "completion", answer).put("label", true));
-            bad.forEach(answer -> row(item, "completion", answer).put("label", false));
-        } else if (!recorded.isClass()) {
-            good.forEach(chosen -> bad.forEach(answer -> row(item, "chosen", chosen).set("rejected", reply(answer))));
         }
     }
 
@@ -156,19 +149,19 @@ final class FeedbackRows extends RowReader {
             pending.add(JsonText.MAPPER.createObjectNode().put("text", recorded.item().prompt().getLast().content())
                     .put("label", answer));
         } else {
-            row(recorded.item(), "completion", answer);
+            row(recorded.item(), answer);
         }
     }
 
     /** Adds a row with a prompt and a reply. Earlier replies get the weight 0, because nobody has rated them. */
-    private ObjectNode row(Item item, String column, String answer) {
+    private ObjectNode row(Item item, String answer) {
         ObjectNode row = JsonText.MAPPER.createObjectNode();
         ArrayNode prompt = row.putArray("prompt");
         for (Message message : item.prompt()) {
             ObjectNode turn = JsonText.MAPPER.valueToTree(message.toMap());
             prompt.add(message.role() == Role.ASSISTANT ? turn.put("weight", 0) : turn);
         }
-        row.set(column, reply(answer));
+        row.set("completion", reply(answer));
         pending.add(row);
         return row;
     }

@@ -1,4 +1,4 @@
-package dev.hone.serve;
+package dev.hone.stored;
 
 import module java.base;
 import dev.hone.config.io.Notice;
