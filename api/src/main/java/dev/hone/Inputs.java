@@ -2,12 +2,15 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.config.io.JsonNodes;
+import dev.hone.config.io.Log;
 import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.text.Message;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.AnswerSchema;
 import org.jspecify.annotations.Nullable;
@@ -222,10 +225,13 @@ final class Inputs {
             }
         }
         Map<String, RowSource.Written<?>> written = new LinkedHashMap<>();
-        sources.forEach((key, source) -> written.put(key, source.write(out)));
-        Optional<JsonNode> schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
+        Optional<JsonNode> schema;
         Path file = out.resolve(SCHEMA);
-        schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
+        try (OutFolder _ = sources.isEmpty() ? OutFolder.none() : OutFolder.claim(out, Log.NOTICES, OutFiles.PROGRAM)) {
+            sources.forEach((key, source) -> written.put(key, source.write(out)));
+            schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
+            schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
+        }
         return new Files(written, schema.map(_ -> file));
     }
 }

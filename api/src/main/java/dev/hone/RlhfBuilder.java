@@ -10,6 +10,7 @@ import dev.hone.pipeline.rlhf.RlhfFunctions;
 import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.RunSummary;
 import java.nio.file.Path;
@@ -186,8 +187,11 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         List<RunListener> listeners = new ArrayList<>(List.of(log));
         observers.forEach(observer -> listeners.add(log.notifying(observer)));
         return new Training(log, stop -> {
-            RunSummary summary = BuilderNames.in(getClass(),
-                    () -> rlhf.write().run(listeners, stop).requireComplete().summary());
+            RunSummary summary = BuilderNames.in(getClass(), () -> {
+                try (OutFolder _ = rlhf.claim()) {
+                    return rlhf.write().run(listeners, stop).requireComplete().summary();
+                }
+            });
             return new Trained(checked.out(), summary, BuilderNames.verdict(summary, getClass()));
         });
     }

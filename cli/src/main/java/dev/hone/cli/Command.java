@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Rank;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.Methods;
 
 /**
@@ -92,6 +93,9 @@ public abstract class Command {
     public Invocation resolve(List<String> words, Commands commands, IntSupplier ranks, Consumer<String> notes) {
         return new Invocation(meant(words, commands, "hone", notes), words, List.of());
     }
+
+    /** Claims the files that {@link #run} writes. Work that Java programs also start claims its folder itself. */
+    public OutFolder claim(Call call, Consumer<String> notes) { return OutFolder.none(); }
 
     /** @return the exit code; mistakes of the user are exceptions */
     public abstract int run(Call call, Terminal terminal);

@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.cli.main.HoneProcess;
+import dev.hone.config.ConfigException;
 import dev.hone.train.checkpoint.Checkpoint;
-import dev.hone.train.checkpoint.CheckpointException;
-import dev.hone.train.checkpoint.CheckpointStore;
 import dev.hone.tensor.WithReferenceKernels;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +34,8 @@ class SftSignalTest {
         Path out = folder.resolve("stopped");
         try (HoneProcess hone = HoneProcess.start(heedful(), folder.resolve("log"), runs.words(out, NEVER_REACHED))) {
             hone.await(() -> rows(out.resolve("metrics.jsonl")) >= 3);
-            assertThatThrownBy(() -> CheckpointStore.open(out, 1, warning -> {}))
-                    .isInstanceOf(CheckpointException.class).hasMessageContainingAll("process ", "writing checkpoints");
+            assertThatThrownBy(() -> OutFolder.claim(out, _ -> {}, OutFiles.RUN))
+                    .isInstanceOf(ConfigException.class).hasMessageContainingAll("process ", "at work");
             hone.signal(signal);
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(code);
             assertThat(hone.log()).contains("SIG" + signal + ": ending after this step with a checkpoint", "--resume")

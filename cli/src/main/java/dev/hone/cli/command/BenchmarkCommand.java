@@ -7,11 +7,17 @@ import dev.hone.eval.ScoreSummary;
 import dev.hone.eval.benchmark.Benchmark;
 import dev.hone.eval.benchmark.BenchmarkSettings;
 import dev.hone.model.HubConfig;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.ModelSettings;
 
 /** {@code hone benchmark}: runs a public benchmark from the files that the user has. */
 public final class BenchmarkCommand extends Command {
     public BenchmarkCommand() { super("benchmark", List.of(ModelSettings.class, BenchmarkSettings.class)); }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claim(call.get(BenchmarkSettings.class).out(), notes, OutFiles.BENCHMARK);
+    }
 
     @Override public int run(Call call, Terminal terminal) {
         BenchmarkSettings settings = call.get(BenchmarkSettings.class);

@@ -22,6 +22,7 @@ import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.collective.ProcessGroup;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.system.Platform;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -70,6 +71,11 @@ public final class DoctorCommand extends Command {
         static Finding check(String subject, String value, boolean well, String advice) {
             return well ? ok(subject, value) : new Finding(subject, value, "warning", advice);
         }
+    }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        Settings settings = call.get(Settings.class);
+        return OutFolder.claimFile(Optional.of(settings.out().orElse(Path.of(PAGE))).filter(_ -> settings.report()));
     }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -26,6 +26,7 @@ import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.TemplateVariables;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
@@ -57,6 +58,10 @@ public final class EpisodesCommand extends Command {
         super("episodes",
                 List.of(ModelSettings.class, WeightSettings.class, Settings.class, RolloutSettings.Environment.class,
                         TextGenerator.Settings.class));
+    }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claimFiles(List.of(call.get(Settings.class).out()));
     }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -14,6 +14,8 @@ import dev.hone.model.hub.GgufExport;
 import dev.hone.model.hub.OnnxExport;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Engine;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.verdict.ExportCheck;
 import dev.hone.train.verdict.NoVerdictException;
 
@@ -61,6 +63,15 @@ public final class ExportCommand extends Command {
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        Settings settings = call.get(Settings.class);
+        if (settings.type() == Type.ONNX) {
+            OutFolder.require(settings.out(), OutFiles.ONNX);
+            return OutFolder.none();
+        }
+        return OutFolder.claimFiles(Stream.concat(GgufExport.files(settings.out()), Stream.of(modelfile(settings))).toList());
+    }
+
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         HubConfig.requireFolder(settings.model());
@@ -93,7 +104,7 @@ public final class ExportCommand extends Command {
                 settings.ollamaTemplate());
         Stream.concat(report.warnings().stream(), modelfile.warnings().stream())
                 .forEach(warning -> terminal.note(Notice.warning("export", warning).line()));
-        Path modelfilePath = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
+        Path modelfilePath = modelfile(settings);
         try {
             Files.writeString(modelfilePath, modelfile.text());
         } catch (IOException e) {
@@ -106,6 +117,10 @@ public final class ExportCommand extends Command {
                 .ifPresent(file -> terminal.result("images: " + file + " (--mmproj of llama.cpp)"));
         terminal.result("ollama: ollama create NAME -f " + modelfilePath);
         return 0;
+    }
+
+    private static Path modelfile(Settings settings) {
+        return settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
     }
 
     /** Returns the reason to doubt that the file does the model's task. */

@@ -36,6 +36,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
@@ -137,6 +138,10 @@ public final class GenerateCommand extends Command implements Stage {
     /** With {@code --prompt} there are no prompt files, so a word without a flag is the model. */
     @Override public List<String> bare(List<String> words) {
         return words.contains("--prompt") ? List.of("config", "model") : super.bare(words);
+    }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claimFile(call.get(Settings.class).out());
     }
 
     @Override public int run(Call call, Terminal terminal) {

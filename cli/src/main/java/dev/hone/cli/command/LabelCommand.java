@@ -16,6 +16,7 @@ import dev.hone.reward.judge.label.TaskWriter;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.data.Sample;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.data.AnyData;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ColumnSettings;
@@ -55,6 +56,10 @@ public final class LabelCommand extends Command {
     }
 
     public LabelCommand() { super("label", List.of(Settings.class, ColumnSettings.class)); }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claimFile(call.get(Settings.class).out());
+    }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);

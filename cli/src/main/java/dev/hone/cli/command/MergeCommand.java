@@ -3,7 +3,6 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
@@ -17,7 +16,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
-import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.SavedDType;
 
 /** {@code hone merge}: merges an adapter into its base model. */
@@ -47,9 +46,7 @@ public final class MergeCommand extends Command {
         Settings settings = call.get(Settings.class);
         HubConfig.requireFolder(settings.model());
         Adapter.requireWhole(settings.model());
-        new Checks().require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
-                settings.out(), "an empty folder or a new one",
-                "A model in this folder would be partly overwritten.").done();
+        OutFolder.requireEmpty(settings.out());
         Path base = settings.base().orElseGet(() -> AdapterFolder.baseFolder(settings.model()));
         HubConfig.requireFolder(base);
         if (AdapterFolder.isAdapter(base)) {

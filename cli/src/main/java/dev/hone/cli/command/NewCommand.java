@@ -21,7 +21,7 @@ import dev.hone.text.tokenizer.BpeTokenizer;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.TokenizerFile;
 import dev.hone.text.tokenizer.Vocabulary;
-import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.data.AnyData;
 import dev.hone.train.settings.ColumnSettings;
 import dev.hone.train.settings.SavedDType;
@@ -138,9 +138,8 @@ public final class NewCommand extends Command {
         Sizes sizes = call.get(Sizes.class);
         Words words = call.get(Words.class);
         settings.like().ifPresent(HubConfig::requireFolder);
+        OutFolder.requireEmpty(settings.out());
         new Checks()
-                .require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
-                        settings.out(), "an empty folder or a new one", "Existing files would be overwritten.")
                 .require(words.tokenizer().or(settings::like).isPresent() || !words.tokenizerData().isEmpty(),
                         "tokenizer", "nothing", "tokenizer, tokenizer_data or like", "A model needs a tokenizer.")
                 .require(!settings.keepWeights() || sizes.given().isEmpty() && words.tokenizerData().isEmpty()

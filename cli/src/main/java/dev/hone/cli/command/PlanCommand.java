@@ -8,6 +8,7 @@ import dev.hone.config.Checks;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.Machine;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.memory.Forecast;
 import dev.hone.train.memory.ForecastScaling;
 import dev.hone.train.memory.ForecastSpeed;
@@ -100,7 +101,9 @@ public final class PlanCommand extends Command {
         terminal.result("");
         scaling.assumptions().forEach((label, value) -> terminal.result(label + ": " + value));
         scaling.settings().report().ifPresent(file -> {
-            scaling.page(room(scaling.settings())).write(file);
+            try (OutFolder _ = OutFolder.claimFiles(List.of(file))) {
+                scaling.page(room(scaling.settings())).write(file);
+            }
             terminal.result("charts: " + file);
         });
     }

@@ -19,6 +19,7 @@ import dev.hone.pipeline.score.ScoredRow;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
@@ -53,6 +54,10 @@ public final class ScoreCommand extends Command {
     public ScoreCommand() {
         super("score", List.of(Settings.class, WeightSettings.class, ScoreSettings.class,
                 LabelledSettings.class));
+    }
+
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claimFile(call.get(ScoreSettings.class).out());
     }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -43,6 +43,7 @@ import dev.hone.config.io.JvmDefaults;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.EngineStart;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunManifest;
@@ -152,9 +153,12 @@ public final class Main {
                     ReadFiles.requireApart(config.toMap());
                     command.stage().ifPresent(stage -> stage.require(config));
                     Config here = DataCheck.resolve(config, Models.names(terminal::note));
-                    int code = command.run(new Command.Call(here, invocation.words(), commands), terminal);
-                    config.later().forEach(terminal::note);
-                    return code;
+                    Command.Call call = new Command.Call(here, invocation.words(), commands);
+                    try (OutFolder _ = command.claim(call, terminal::note)) {
+                        int code = command.run(call, terminal);
+                        config.later().forEach(terminal::note);
+                        return code;
+                    }
                 }
                 terminal.out().print(help(commands, args, terminal));
             }

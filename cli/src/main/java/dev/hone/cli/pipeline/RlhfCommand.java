@@ -10,6 +10,7 @@ import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.rlhf.NextRound;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfSettings;
+import dev.hone.train.checkpoint.OutFolder;
 
 /** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from preferences or from a rater. */
 public final class RlhfCommand extends Command {
@@ -32,7 +33,7 @@ public final class RlhfCommand extends Command {
         Overrides flags = StageFlags.parse(words, reader());
         Rlhf rlhf = new Rlhf(named, flags, call.commands().stages(), output.notes());
         return output.inFirstProcess(cluster -> {
-            try (RatingPage page = new RatingPage(settings, terminal)) {
+            try (OutFolder _ = rlhf.claim(); RatingPage page = new RatingPage(settings, terminal)) {
                 rlhf.on(cluster).write();
                 if (settings.writeOnly()) { return 0; }
                 return output.run(stop -> page.run(() -> rlhf.run(output, stop), stop),

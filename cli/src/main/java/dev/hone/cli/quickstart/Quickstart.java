@@ -22,6 +22,8 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.SelfTest;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.run.TrainingJob;
@@ -71,6 +73,12 @@ final class Quickstart implements Pipeline.Listener {
     }
 
     int run() {
+        try (OutFolder _ = OutFolder.claim(files.root(), terminal::note, OutFiles.QUICKSTART, OutFiles.PIPELINE)) {
+            return teach();
+        }
+    }
+
+    private int teach() {
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         if (settings.fromScratch() || amounts.ofStart()) {
             Optional<Integer> stopped = pretrain();

@@ -7,9 +7,13 @@ import dev.hone.cli.sweep.SweepState.Trial;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.resume.LegacyDigest;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.RunHistory;
@@ -45,9 +49,11 @@ final class Sweep {
                 .flatMap(trial -> new LegacyDigest(stages.getFirst()).earlierDigests(trial.folder())).map(this::fresh)
                 .anyMatch(before.get()::same));
         if (before.isPresent() && plan.run().overwrite()) {
-            IntStream.rangeClosed(1, before.get().trials().size())
-                    .mapToObj(number -> plan.run().out().resolve(SweepPlan.TRIAL + number)).filter(Files::isDirectory)
-                    .forEach(folder -> RunFolder.open(folder).clear());
+            for (Path trial : trialFolders()) {
+                try (OutFolder _ = OutFolder.claim(trial, terminal::note, OutFiles.RUN)) {
+                    new RunFolder(trial).clear();
+                }
+            }
         } else if (before.isPresent() && !(same && plan.run().resume())) {
             throw new ConfigException(new Problem("out", same ? "a sweep" : "a sweep with other settings or data",
                     same ? "--resume to continue it" : "the same settings and data, or another folder",
@@ -55,6 +61,13 @@ final class Sweep {
                     "--overwrite starts again and deletes its trials."));
         }
         this.state = before.filter(each -> !plan.run().overwrite()).orElse(fresh);
+    }
+
+    private List<Path> trialFolders() {
+        return RunFiles.names(plan.run().out()).stream().filter(name -> name.matches(SweepPlan.TRIAL + "\\d+"))
+                .map(plan.run().out()::resolve).filter(folder -> Files.exists(folder.resolve(OutFolder.LOCK))
+                        || StoredManifest.read(folder).isOfRun())
+                .toList();
     }
 
     private SweepState fresh(String digest) {
@@ -78,6 +91,9 @@ final class Sweep {
                     }
                 }
             }
+        }
+        if (stages.stream().anyMatch(stage -> !stage.lacksResult())) {
+            trialFolders().forEach(trial -> new RunFolder(trial).removeEarlier());
         }
         return new SweepReport(plan, state).print(terminal);
     }

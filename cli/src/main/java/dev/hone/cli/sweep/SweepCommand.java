@@ -5,7 +5,9 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.train.checkpoint.CheckpointLock;
+import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 
 /** {@code hone sweep}: finds the best settings of a training run. */
 public final class SweepCommand extends Command {
@@ -44,7 +46,8 @@ public final class SweepCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         SweepPlan plan = SweepPlan.read(call, terminal);
-        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.run().out(), terminal::note)) {
+        plan.stages().forEach(PipelineStage::requireFolders);
+        try (OutFolder _ = OutFolder.claim(plan.run().out(), terminal::note, OutFiles.SWEEP)) {
             return new Sweep(plan, terminal, call.words()).run();
         }
     }

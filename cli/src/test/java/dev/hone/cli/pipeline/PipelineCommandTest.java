@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
-import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.resume.LegacyDigest;
@@ -231,7 +230,6 @@ class PipelineCommandTest {
         ended(run(file, "--devices", "all"));
         assertThat(folder.resolve("out/sft/checkpoint-1")).exists();
         assertThat(folder.resolve("out/dpo/checkpoint-1")).doesNotExist();
-        assertThat(StoredManifest.read(folder.resolve("out/dpo")).text("save_time")).isEqualTo("15m");
     }
 
     @Test

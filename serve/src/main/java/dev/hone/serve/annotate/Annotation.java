@@ -19,6 +19,8 @@ import dev.hone.text.annotation.Judgement;
 import dev.hone.text.annotation.RatingRules;
 import dev.hone.text.annotation.SyncedLog;
 import dev.hone.text.data.Passage;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.ColumnSettings;
 
 /**
@@ -57,6 +59,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     private final Thread worker;
     private volatile Optional<AnswerWriter> writer;
     private volatile String news = "";
+    private final OutFolder claim;
     private final CountDownLatch closing = new CountDownLatch(1);
     private long written = -1;
     /** The number of prompts that the model is answering. */
@@ -76,6 +79,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
         this.rules = settings.rules();
         this.writer = writer;
         this.notes = notes;
+        this.claim = settings.isReview() ? OutFolder.none() : OutFolder.claim(settings.out(), notes, OutFiles.RATINGS);
         try {
             if (settings.isReview()) {
                 Corrections found = new Corrections(settings, logs::add, notes);
@@ -106,6 +110,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             }
         } catch (RuntimeException refused) {
             logs.forEach(SyncedLog::close);
+            claim.close();
             throw refused;
         }
         this.round = sets.isEmpty()
@@ -459,6 +464,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             save();
         } finally {
             logs.forEach(SyncedLog::close);
+            claim.close();
             if (interrupted) { Thread.currentThread().interrupt(); }
         }
     }

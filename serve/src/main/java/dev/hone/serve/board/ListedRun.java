@@ -2,12 +2,14 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.LockFile;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
 import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.classes.ClassReport;
 import dev.hone.train.report.KeyMetrics;
@@ -20,8 +22,6 @@ import tools.jackson.databind.JsonNode;
 final class ListedRun {
     static final String EVALUATION = "evaluation.json";
     private static final Pattern EXPORTED = Pattern.compile("[\\w.-]+\\.gguf(\\.Modelfile)?");
-    /** The files that name the process of a run, and that of a pipeline. */
-    private static final List<String> LOCKS = List.of(".checkpoints.lock", ".runs.lock");
     private static final int TAIL = 1 << 16;
     private static final Pattern MEMORY = Pattern.compile("VmHWM:\\s+(\\d{1,15}) kB\\s+VmRSS:\\s+(\\d{1,15}) kB");
     /** A run of another machine, whose process is unknown here, counts as running if it wrote metrics so recently. */
@@ -165,20 +165,15 @@ final class ListedRun {
 
     /** The process that trains; empty if it has ended or runs on another machine. */
     Optional<ProcessHandle> process() {
-        return LOCKS.stream().flatMap(name -> process(folder.root().resolve(name)).stream()).findFirst();
-    }
-
-    private static Optional<ProcessHandle> process(Path lock) {
-        String text = FileTail.read(lock, TAIL);
-        if (!text.matches("process \\d{1,18}")) { return Optional.empty(); }
+        Path lock = folder.root().resolve(OutFolder.LOCK);
         Instant locked = Stamp.of(lock).time().plusSeconds(1);
-        return ProcessHandle.of(Long.parseLong(text.substring("process ".length()))).filter(ProcessHandle::isAlive)
+        return LockFile.holder(lock).flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive)
                 .filter(process -> process.info().startInstant().map(locked::isAfter).orElse(true));
     }
 
     /** The folder of the trained model; empty until the run has finished. */
     Optional<Path> model() {
-        return Optional.of(folder.root().resolve("model"))
+        return Optional.of(folder.root().resolve("model")).filter(model -> !RunFolder.isEarlier(model))
                 .filter(model -> AdapterFolder.isAdapter(model) || Files.exists(model.resolve("config.json")));
     }
 

@@ -40,7 +40,8 @@ import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
-import dev.hone.train.checkpoint.CheckpointLock;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.choice.TimeBudget;
@@ -49,11 +50,9 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.RehearsalSettings;
-import dev.hone.train.settings.RunSettings;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
 public final class Pipeline {
-    private static final String SAVE_TIME = "15m";
 
     private final PipelineSettings settings;
     private final PipelinePlan plan;
@@ -176,7 +175,8 @@ public final class Pipeline {
 
     /** @param finish runs while the pipeline's folder is still locked; usually {@link PipelineRun#save} */
     public <T> T run(Listener listener, BooleanSupplier stop, Function<PipelineRun, T> finish) {
-        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), notes)) {
+        decisions.stream().filter(StageDecision::runs).forEach(each -> each.stage().requireFolders());
+        try (OutFolder _ = OutFolder.claim(plan.out(), notes, OutFiles.PIPELINE)) {
             if (!state.equals(PipelineState.of(plan))) {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
                         + " starting. No stage has run: start the command again.");
@@ -297,29 +297,24 @@ public final class Pipeline {
         added.putAll(decision.resumes() && !decision.changes().contains(TimeBudget.KEY)
                 ? budget.earlierShare(stage)
                 : budget.share(stage));
-        if (savesByTime(stage)) { added.put("save_time", SAVE_TIME); }
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
         TrainingJob.RunContext context = new TrainingJob.RunContext(words, log, stop, Collective.ALONE,
                 config.origins(),
                 Stream.concat(listener.ofStages().stream(), Stream.of(progress)).toList(), List.of());
-        Stage.Outcome outcome = StageLaunch.isNeeded(plan, stage, cluster)
-                ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))
-                : perform(stage, config, context);
+        Stage.Outcome outcome;
+        try (OutFolder _ = stage.claim(notes)) {
+            outcome = StageLaunch.isNeeded(plan, stage, cluster)
+                    ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))
+                    : perform(stage, config, context);
+        }
         seconds += (System.nanoTime() - begun) / 1e9;
         if (stage.lacksCheck()) { outcome = new Stage.Outcome(false, outcome.numbers()); }
         state.end(stage, entry.after(seconds, outcome));
         if (outcome.finished()) { return new StageResult(stage, State.RAN, seconds, outcome.numbers()); }
         boolean waits = !stage.makesModel() && !stop.getAsBoolean() && RatingFolder.waiting(plan.out()).isPresent();
         return new StageResult(stage, waits ? State.WAITING : State.STOPPED, seconds, outcome.numbers());
-    }
-
-    /** A run with a KL limit returns to a checkpoint, so the clock must not choose its checkpoints. */
-    private static boolean savesByTime(PipelineStage stage) {
-        return stage.config().find(RunSettings.class)
-                .filter(run -> run.saveTime().isEmpty() && run.savesEvery(1, 1) < Long.MAX_VALUE).isPresent()
-                && stage.values(List.of("kl_limit")).allMatch(limit -> Double.parseDouble(limit) == 0);
     }
 
     /** A stage rehearses the answers of the first model, because the earlier stages can have spoiled them. */

@@ -26,6 +26,8 @@ import dev.hone.reward.rule.AnswerRules;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
@@ -245,7 +247,9 @@ public final class Evaluation {
      * @throws GateException if a score is below its limit, after the results are written
      */
     public Result run(Consumer<String> notes) {
-        return WarningLog.during(comparison.out(), notes, withScore()::evaluate);
+        try (OutFolder _ = OutFolder.claim(comparison.out(), notes, OutFiles.EVALUATION)) {
+            return WarningLog.during(comparison.out(), notes, withScore()::evaluate);
+        }
     }
 
     private Result evaluate(Consumer<String> notes) {

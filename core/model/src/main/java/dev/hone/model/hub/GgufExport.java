@@ -147,7 +147,7 @@ public final class GgufExport {
             throw new ModelException(out + " is a folder, expected the name of a file, such as " + out + "/model.gguf");
         }
         Optional.ofNullable(out.toAbsolutePath().getParent()).ifPresent(HubFolder::create);
-        Path aside = out.resolveSibling(out.getFileName() + ".tmp");
+        Path aside = aside(out);
         try {
             Files.deleteIfExists(projectorOf(aside));
             ModelProbe expected = writeFiles(aside, out.getFileName().toString().replaceFirst("\\.gguf$", ""),
@@ -164,6 +164,14 @@ public final class GgufExport {
             HubFolder.remove(projectorOf(aside));
         }
     }
+
+    /** The files that an export to {@code out} can replace, beginning with that one. */
+    @Internal
+    public static Stream<Path> files(Path out) {
+        return Stream.of(out, aside(out)).flatMap(file -> Stream.of(file, projectorOf(file)));
+    }
+
+    private static Path aside(Path out) { return out.resolveSibling(out.getFileName() + ".tmp"); }
 
     private static Path projectorOf(Path file) { return file.resolveSibling("mmproj-" + file.getFileName()); }
 

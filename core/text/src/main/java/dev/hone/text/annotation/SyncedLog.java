@@ -3,6 +3,7 @@ package dev.hone.text.annotation;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.LockFile;
 import dev.hone.config.io.Notice;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -21,19 +22,15 @@ public final class SyncedLog implements AutoCloseable {
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
-    /**
-     * The lock files of this process. A POSIX process loses its lock when it closes any handle of the file. For this
-     * reason, the lock is not on the log, which others read, and no lock file is opened twice.
-     */
-    private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
-
     private final Path path;
-    private final RandomAccessFile file;
-    private final Closeable lock;
+    private final LockFile lock;
+    private volatile RandomAccessFile file;
+    /** Whether the file was empty when it was opened. */
+    private volatile boolean isNew;
     private long end;
     private boolean closed;
 
-    private SyncedLog(Path path, RandomAccessFile file, Closeable lock) {
+    private SyncedLog(Path path, RandomAccessFile file, LockFile lock) {
         this.path = path;
         this.file = file;
         this.lock = lock;
@@ -55,50 +52,24 @@ public final class SyncedLog implements AutoCloseable {
         Path folder = AtomicFiles.folderOf(path);
         AtomicFiles.createFolder(folder);
         try {
-            Optional<Closeable> lock = lock(folder.toRealPath().resolve("." + path.getFileName() + ".lock"), notes);
+            // The lock is not on the log, because a process loses it when it reads that file.
+            Optional<LockFile> lock = LockFile.take(folder.resolve("." + path.getFileName() + ".lock"), notes);
             new Checks().require(lock.isPresent(), key, folder,
                     "a folder that no other hone annotate or recorder writes to",
                     "Give each process its own folder. One hone annotate supports any number of annotators.").done();
-            Closeable opened = lock.orElseThrow();
+            Runnable release = lock.orElseThrow()::close;
             try {
-                SyncedLog log = new SyncedLog(path, new RandomAccessFile(path.toFile(), "rw"), opened);
-                opened = log::close;
+                SyncedLog log = new SyncedLog(path, new RandomAccessFile(path.toFile(), "rw"), lock.orElseThrow());
+                release = log::close;
                 log.read(rows, notes);
                 AtomicFiles.syncFolder(folder);
                 return log;
             } catch (IOException | RuntimeException refused) {
-                opened.close();
+                release.run();
                 throw refused;
             }
         } catch (IOException failure) {
             throw AtomicFiles.unwritable(path, failure);
-        }
-    }
-
-    /** Empty if this process or another one has the lock. */
-    private static Optional<Closeable> lock(Path path, Consumer<String> notes) throws IOException {
-        if (!LOCKED.add(path)) { return Optional.empty(); }
-        boolean locked = false;
-        try {
-            RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
-            try {
-                locked = file.getChannel().tryLock() != null;
-            } catch (OverlappingFileLockException otherClassLoader) {
-                return Optional.empty();
-            } catch (IOException unsupported) {
-                Notice.warning("not_locked", path + " cannot be locked (" + unsupported.getMessage()
-                        + "): make sure that no other process writes to this folder.").sendTo(notes);
-                locked = true;
-            } finally {
-                if (!locked) { file.close(); }
-            }
-            Closeable release = () -> {
-                file.close();
-                LOCKED.remove(path);
-            };
-            return locked ? Optional.of(release) : Optional.empty();
-        } finally {
-            if (!locked) { LOCKED.remove(path); }
         }
     }
 
@@ -109,6 +80,7 @@ public final class SyncedLog implements AutoCloseable {
             end = reader.end();
         }
         file.setLength(end);
+        isNew = end == 0;
     }
 
     /** @throws UncheckedIOException if the row could not be stored; then the file is unchanged */
@@ -118,7 +90,23 @@ public final class SyncedLog implements AutoCloseable {
     public void appendWithoutSync(Object row) { write(row, false); }
 
     /** Writes all rows to the disk. Other threads can append meanwhile. */
-    public void sync() { AtomicFiles.writing(path, () -> file.getFD().sync()); }
+    public void sync() { AtomicFiles.writing(path, this::store); }
+
+    /** A mounted bucket stores a new file only when it is closed. A sync suffices after that. */
+    private void store() throws IOException {
+        if (isNew) { reopen(); }
+        file.getFD().sync();
+    }
+
+    private synchronized void reopen() throws IOException {
+        if (!isNew || file.length() == 0) { return; }
+        try {
+            file.close();
+        } finally {
+            file = new RandomAccessFile(path.toFile(), "rw");
+        }
+        isNew = false;
+    }
 
     private void write(Object row, boolean sync) {
         byte[] bytes = (JSON.writeValueAsString(row) + "\n").getBytes(StandardCharsets.UTF_8);
@@ -126,7 +114,7 @@ public final class SyncedLog implements AutoCloseable {
             try {
                 file.seek(end);
                 file.write(bytes);
-                if (sync) { file.getFD().sync(); }
+                if (sync) { store(); }
                 end += bytes.length;
             } catch (IOException failure) {
                 UncheckedIOException unwritable = AtomicFiles.unwritable(path, failure);

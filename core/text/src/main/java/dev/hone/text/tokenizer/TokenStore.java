@@ -35,6 +35,17 @@ public final class TokenStore implements AutoCloseable {
     /** The file is not opened or created before a tokenizer needs it. */
     public TokenStore(Path folder) { path = folder.resolve(FILE); }
 
+    /** Whether a file begins like a store. */
+    public static boolean isOne(Path file) {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            in.skipNBytes(LENGTH_AT);
+            int length = in.readInt();
+            return length > 0 && length <= MOST_BYTES;
+        } catch (IOException tooShort) {
+            return false;
+        }
+    }
+
     /** An equal tokenizer that uses this store. Tokenizers for images and for RWKV are returned as they are. */
     public Tokenizer backing(Tokenizer tokenizer, Path modelFolder) {
         if (!(tokenizer instanceof HubTokenizer)) { return tokenizer; }

@@ -19,6 +19,8 @@ import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.data.AnyData;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.settings.ColumnSettings;
@@ -77,6 +79,12 @@ public record BlindComparison(Config config, Consumer<String> notes) {
 
     /** Lets both models answer, one after the other, unless the folder has their answers. */
     public RatingFolder write() {
+        try (OutFolder _ = OutFolder.claim(config.get(Settings.class).out(), notes, OutFiles.RATINGS)) {
+            return ask();
+        }
+    }
+
+    private RatingFolder ask() {
         Settings settings = config.get(Settings.class);
         RatingFolder folder = new RatingFolder(settings.out());
         List<Path> models = List.of(config.get(ModelSettings.class).model(), settings.before());

@@ -6,7 +6,11 @@ import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.TryParse;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
+import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.ResumeRules;
@@ -35,7 +39,20 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         };
     }
 
-    public boolean lacksResult() { return kind.makes() != Stage.Makes.NOTHING && !Files.exists(result()); }
+    public boolean lacksResult() {
+        return kind.makes() != Stage.Makes.NOTHING && (!Files.exists(result()) || RunFolder.isEarlier(result()));
+    }
+
+    /** @throws dev.hone.config.ConfigException if the stage could replace a file that it has not written */
+    public void requireFolders() {
+        OutFolder.require(folder, kind.writes());
+        if (kind.writes() == OutFiles.STAGE) { OutFolder.require(RatingFolder.ofStage(folder), OutFiles.RATINGS); }
+    }
+
+    /** Claims the stage's folder. A training and an evaluation do that themselves, in their own process. */
+    public OutFolder claim(Consumer<String> notes) {
+        return kind.writes() == OutFiles.STAGE ? OutFolder.claim(folder, notes, OutFiles.STAGE) : OutFolder.none();
+    }
 
     public boolean hasCheckpoint() {
         return Files.isDirectory(folder) && !new CheckpointFolder(folder, _ -> {}).steps().isEmpty();

@@ -34,11 +34,14 @@ public final class ResultModel {
             return;
         }
         new RunFolder(out).clearLeftovers(Log.NOTICES); // a killed merge leaves up to a whole model
-        if (!hasSameWeights(stage.model(), out.resolve(ADAPTER))) {
-            remove(out, MODEL); // also after a crash, a model must belong to the adapter next to it
+        if (!hasSameWeights(stage.model(), out.resolve(ADAPTER)) || !GpuWeights.isWhole(out.resolve(MODEL))) {
+            remove(out, ADAPTER); // also after a crash, an adapter must belong to the model next to it
+            merge(stage, out);
         }
         link(stage.model(), out, ADAPTER);
-        if (GpuWeights.isWhole(out.resolve(MODEL))) { return; }
+    }
+
+    private static void merge(PipelineStage stage, Path out) {
         RunSettings run = stage.config().get(RunSettings.class);
         ModelFolder.Format format = new ModelFolder.Format(run.saveDtype().dtype(), (long) (run.maxShardSize() * 1e9));
         Activity.during(StageNeed.MERGING, () -> {

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
@@ -38,8 +37,10 @@ import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
-import dev.hone.train.checkpoint.CheckpointLock;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.choice.TrainingChoice;
@@ -111,6 +112,9 @@ public final class Rlhf {
         return this;
     }
 
+    /** Claims the folder. Hold it from {@link #write} to the end, so that it stays locked while people rate. */
+    public OutFolder claim() { return OutFolder.claim(settings.out(), notes, OutFiles.RLHF, OutFiles.PIPELINE); }
+
     private Path file() { return settings.out().resolve(FILE); }
 
     /** The arguments that determine the pipeline. They are the first line of its file. */
@@ -140,7 +144,7 @@ public final class Rlhf {
     private Rlhf writeFiles() {
         refuseOwnModels(named, overrides);
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
-        try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
+        try (OutFolder _ = claim()) {
             try {
                 if (!Files.exists(file()) || settings.overwrite()) {
                     create(local);
@@ -244,8 +248,8 @@ public final class Rlhf {
     }
 
     private void create(RlhfSettings local) {
-        new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
-                settings.out(), "a folder without the model of another run", "Choose another --out.").done();
+        ReadFiles.requireApart(named.inputs(), settings.out(), OutFiles.RLHF);
+        AtomicFiles.childrenIfReadable(settings.out().resolve(AnnotationFolder.ROUNDS)).forEach(OutFolder::requireIdle);
         Map<String, String> digests = InputDigests.of(List.of(local));
         RlhfData data = writeRows(local, methods, notes);
         method = data.method();
@@ -290,7 +294,7 @@ public final class Rlhf {
 
     private void add(ImitationStage stage) {
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
-        try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
+        try (OutFolder _ = claim()) {
             try {
                 RlhfDraft draft = writer(local, writeRows(local, List.of(method), _ -> {}), site(), _ -> {})
                         .on(site());

@@ -8,6 +8,7 @@ import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.model.HubConfig;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.memory.Inference;
@@ -21,6 +22,8 @@ import dev.hone.train.settings.RewardSettings;
 /** Scores a model's answers to questions, and compares them with another model's. */
 public final class EvaluationStage implements Stage {
     @Override public String name() { return "evaluate"; }
+
+    @Override public OutFiles writes() { return OutFiles.EVALUATION; }
 
     @Override public List<Class<? extends Record>> settings() { return Evaluate.SETTINGS; }
 

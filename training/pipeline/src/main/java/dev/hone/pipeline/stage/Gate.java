@@ -34,7 +34,7 @@ import dev.hone.train.spoiled.SpoiledAnswers;
  */
 public final class Gate implements Stage {
     @SettingGroup("Gate")
-    record Settings(
+    public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, aliases = "reward_model_path", doc = "Folder of the reward model.")
             Path rewardModel,
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Preference pairs that the reward model"
@@ -78,7 +78,7 @@ public final class Gate implements Stage {
             ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device) {
-        Settings {
+        public Settings {
             Deadline.require(new Checks(), "gate_time", gateTime)
                     .require(safetyData.isEmpty() || costModel.isPresent(), "cost_model", "nothing",
                             "the model that safety_data tests")

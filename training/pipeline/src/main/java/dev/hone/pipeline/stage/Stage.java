@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notices;
+import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
@@ -29,6 +30,9 @@ public interface Stage {
     String name();
 
     default Makes makes() { return Makes.NOTHING; }
+
+    /** The names that the stage writes in {@code out}. */
+    default OutFiles writes() { return makes().isModel() ? OutFiles.RUN : OutFiles.STAGE; }
 
     /** The files that later stages can read, if this one makes data. */
     default List<String> files() { return List.of(ROWS); }

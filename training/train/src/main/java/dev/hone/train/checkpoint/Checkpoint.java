@@ -60,11 +60,6 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     /** Checks that a file name cannot leave its folder. A damaged manifest can contain null. */
     static boolean plain(@Nullable String name) { return name != null && name.matches("[A-Za-z0-9_][A-Za-z0-9._-]{0,199}"); }
 
-    /** Returns whether a folder is a checkpoint written by a run, complete or not. */
-    static boolean isOne(Path folder) {
-        return Stream.of(MANIFEST, STATE, OPTIMIZER).anyMatch(name -> Files.isRegularFile(folder.resolve(name)));
-    }
-
     /**
      * Checks a checkpoint's files against the sizes and SHA-256 digests in its manifest, and opens it.
      *

@@ -17,7 +17,7 @@ import dev.hone.tensor.safetensors.SafetensorsWriter;
  * <p>Each folder {@code checkpoint-STEP/} contains {@code model.safetensors}, {@code optimizer.safetensors},
  * {@code state.json}, the extra files and {@code manifest.json}. If the extra files include
  * {@code adapter_config.json}, the weights are those of an adapter, in {@code adapter_model.safetensors}. The file
- * {@code best} contains the name of the best checkpoint. Only one store can be open on a folder; use
+ * {@code best} contains the name of the best checkpoint. The writer must hold the {@link OutFolder}; use
  * {@link CheckpointFolder} to read at the same time.
  */
 public final class CheckpointStore implements AutoCloseable {
@@ -27,7 +27,7 @@ public final class CheckpointStore implements AutoCloseable {
     private final CheckpointFolder folder;
     private final int keepLast;
     private final TensorFiles tensorFiles;
-    private final Optional<CheckpointLock> lock;
+    private final boolean writes;
     private final CheckpointParts parts;
     private final ExecutorService background = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("hone-checkpoint").daemon().factory());
@@ -57,11 +57,11 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     private CheckpointStore(CheckpointFolder folder, int keepLast, TensorFiles tensorFiles,
-            Optional<CheckpointLock> lock, CheckpointParts parts) {
+            boolean writes, CheckpointParts parts) {
         this.folder = folder;
         this.keepLast = keepLast;
         this.tensorFiles = tensorFiles;
-        this.lock = lock;
+        this.writes = writes;
         this.parts = parts;
     }
 
@@ -71,7 +71,7 @@ public final class CheckpointStore implements AutoCloseable {
      * @param folder output folder of the run
      * @param keepLast number of newest checkpoints to keep, at least 1; the best one is kept in addition
      * @param warnings receives problems that do not stop a save, also from the background thread
-     * @throws CheckpointException if another process writes to the folder, or if it is not writable
+     * @throws CheckpointException if the folder is not writable
      */
     public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings) {
         return open(folder, keepLast, warnings, Collective.ALONE);
@@ -94,21 +94,13 @@ public final class CheckpointStore implements AutoCloseable {
         if (keepLast < 1) {
             throw new IllegalArgumentException("found keepLast " + keepLast + ", expected at least 1");
         }
-        RunFolder run;
         try {
-            run = RunFolder.open(folder);
+            RunFiles.createFolder(folder);
+            new RunFolder(folder).clearLeftovers(warnings);
         } catch (UncheckedIOException unwritable) {
             throw new CheckpointException(unwritable);
         }
-        CheckpointLock lock = CheckpointLock.of(folder, warnings);
-        try {
-            run.clearLeftovers(warnings);
-        } catch (UncheckedIOException unwritable) {
-            lock.close();
-            throw new CheckpointException(unwritable);
-        }
-        return new CheckpointStore(new CheckpointFolder(folder, warnings), keepLast, tensorFiles,
-                Optional.of(lock), parts);
+        return new CheckpointStore(new CheckpointFolder(folder, warnings), keepLast, tensorFiles, true, parts);
     }
 
     /** Opens the store read-only. Another process writes the checkpoints. */
@@ -121,7 +113,7 @@ public final class CheckpointStore implements AutoCloseable {
      */
     public static CheckpointStore reading(Path folder, Consumer<String> warnings, Collective ranks) {
         return new CheckpointStore(new CheckpointFolder(folder, warnings), 1, SafetensorsWriter::write,
-                Optional.empty(), new CheckpointParts(ranks));
+                false, new CheckpointParts(ranks));
     }
 
     /** Sets the layout of later checkpoints. By default the weights are written as they are given. */
@@ -129,7 +121,7 @@ public final class CheckpointStore implements AutoCloseable {
     public void layout(Layout chosen) { layout = chosen; }
 
     /** Returns whether this store writes checkpoints. */
-    public boolean writes() { return lock.isPresent(); }
+    public boolean writes() { return writes; }
 
     /**
      * Copies the tensors, starts writing a checkpoint in the background and returns. If the copies would need most of
@@ -358,7 +350,7 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * Waits for a save in progress and releases the folder.
+     * Waits for a save in progress and frees the copies.
      *
      * @throws CheckpointException if a save failed and the error was not yet thrown
      */
@@ -371,7 +363,6 @@ public final class CheckpointStore implements AutoCloseable {
             background.shutdown();
             modelCopy.close();
             optimizerCopy.close();
-            lock.ifPresent(CheckpointLock::close);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Described;
 import dev.hone.config.Internal;
@@ -15,6 +16,7 @@ import dev.hone.text.data.file.DataFiles;
 /** Prevents a command from overwriting its own input files. */
 public final class ReadFiles {
     private static final String OUT = "out";
+    private static final String OVERWRITES = "Choose another --out: the run would overwrite its own input.";
     /** Files that commands other than training write to their output folder. */
     private static final List<String> RESULTS = List.of("gate.json", "scores.jsonl", "evaluation.json",
             "answers.jsonl");
@@ -25,6 +27,18 @@ public final class ReadFiles {
     public static void requireApart(Map<String, Object> settings) {
         List<Problem> problems = writtenOver(settings);
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    /**
+     * @param inputs paths by key
+     * @throws ConfigException if an input is a file that a command of this kind writes in {@code out}
+     */
+    public static void requireApart(Map<String, List<String>> inputs, Path out, OutFiles kind) {
+        List<Path> written = kind.in(out).stream().map(out::resolve).map(ReadFiles::real).toList();
+        Checks checks = new Checks();
+        inputs.forEach((key, paths) -> checks.require(read("data", paths).noneMatch(written::contains), key, paths,
+                "a path that the run does not write to in " + OUT, OVERWRITES));
+        checks.done();
     }
 
     /**
@@ -43,7 +57,7 @@ public final class ReadFiles {
                 read(key, value).flatMap(file -> written.stream().filter(file::startsWith)).findFirst()
                         .ifPresent(file -> problems.add(new Problem(key, String.valueOf(value),
                                 "a path that the run does not write to in " + OUT, file.toString(),
-                                "Choose another --out: the run would overwrite its own input.")));
+                                OVERWRITES)));
             }
         });
         return problems;
@@ -59,7 +73,7 @@ public final class ReadFiles {
         List<Path> folders = written.stream().map(out::resolve).filter(Files::exists).map(ReadFiles::real).toList();
         return read("model", model).flatMap(file -> folders.stream().filter(file::startsWith)).findFirst()
                 .map(folder -> new Problem(key, model, "a model outside the folders that the pipeline writes",
-                        folder.toString(), "Choose another --out: the run would overwrite its own input."));
+                        folder.toString(), OVERWRITES));
     }
 
     /** Returns the existing files that the command would replace. */

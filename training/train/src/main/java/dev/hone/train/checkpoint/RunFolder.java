@@ -130,30 +130,30 @@ public record RunFolder(Path root) {
                 .flatMap(List::stream);
     }
 
-    /** Returns the folders that contain a trained model. */
+    /** Returns the folders that contain a model of this run. */
     public List<Path> finished() {
-        return models().stream().filter(Files::isDirectory)
+        return models().stream().filter(folder -> Files.isDirectory(folder) && !isEarlier(folder))
                 .filter(folder -> RunFiles.names(folder).stream().anyMatch(ModelFolder::isPart)).toList();
     }
 
-    /** @throws CheckpointException if a file or folder that was not written by a run has a name that this run needs */
-    public void requireOwn() {
-        boolean run = StoredManifest.read(root).isOfRun() || checkpoints().stream().anyMatch(Checkpoint::isOne);
-        Stream.concat(checkpoints().stream().filter(folder -> !Checkpoint.isOne(folder)), models().stream()
-                .filter(folder -> Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
-                        && !Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-                        || !run && finished().contains(folder)))
-                .findFirst().ifPresent(folder -> {
-                    throw CheckpointException.of(folder.getFileName() + ", which was not written by a run",
-                            "no file that this run would overwrite", root,
-                            "Choose another --out, or move the file away.");
-                });
-    }
+    /** Whether a model is that of an overwritten run, which stays until this run has saved its own. */
+    public static boolean isEarlier(Path model) { return Files.exists(earlierMark(model)); }
+
+    private static Path earlierMark(Path model) { return model.resolveSibling("." + model.getFileName() + ".earlier"); }
 
     /** Writes a model folder atomically. The user's files in the previous folder move to the new one. */
     public void put(String name, Consumer<Path> writer) {
         Path target = root.resolve(name);
         AtomicFiles.writing(target, () -> RunFiles.replace(target, writer));
+        RunFiles.remove(earlierMark(target));
+    }
+
+    /** Removes the models of an overwritten run that this run has not replaced. */
+    public void removeEarlier() {
+        for (Path model : models()) {
+            if (isEarlier(model)) { AtomicFiles.writing(model, () -> remove(model, ModelFolder::isPart)); }
+            RunFiles.remove(earlierMark(model));
+        }
     }
 
     /** Lets a writer fill a temporary folder, and returns the content of its files by name. */
@@ -171,11 +171,14 @@ public record RunFolder(Path root) {
         }
     }
 
-    /** Removes all files of previous runs and keeps all others. The caller must hold the folder's lock. */
+    /**
+     * Removes the files of previous runs, and marks their models as {@linkplain #isEarlier earlier} ones. The caller
+     * must hold the {@link OutFolder}.
+     */
     public void clear() {
         removeHealthy();
         try {
-            for (Path model : models()) { remove(model, ModelFolder::isPart); }
+            for (Path model : finished()) { RunFiles.write(earlierMark(model), new byte[0]); }
             for (Path checkpoint : checkpoints()) { RunFiles.removeCheckpoint(checkpoint); }
             for (Path cache : folders(reference())) { remove(cache, name -> name.matches(KEPT)); }
             remove(reference(), name -> false);

@@ -32,6 +32,7 @@ public final class RunLoop {
     private static final Duration AGREEMENT = Duration.ofSeconds(10);
     /** The run ends if this many checkpoints fail in a row. */
     private static final int MOST_FAILED_SAVES = 3;
+    private static final Duration SAVE_TIME = Duration.ofMinutes(15);
 
     private final Trainer trainer;
     private final BatchSource source;
@@ -134,6 +135,20 @@ public final class RunLoop {
     }
 
     /**
+     * Restores the best weights, and returns their step.
+     *
+     * @throws CheckpointException if their checkpoint is missing or damaged
+     */
+    public long restoreBest() {
+        return watch.checkpointing().best().filter(state -> state.bestMetric().equals(best.value()))
+                .orElseThrow(() -> CheckpointException.of("no intact checkpoint of the best evaluation",
+                        "the weights that the run has chosen", settings.out().toString(),
+                        "Restore that checkpoint, or save the last weights with --resume true"
+                                + " --load_best_model_at_end false."))
+                .step();
+    }
+
+    /**
      * Waits for the last checkpoint. If saving fails, for example because the disk is full, the run can still save its
      * model, which needs less space.
      */
@@ -170,12 +185,12 @@ public final class RunLoop {
 
     private End steps(long total) {
         long started = System.nanoTime();
-        if (evaluationDue && evaluates()) { save(trainer.stepsDone(), evaluate(trainer.stepsDone()), false); }
+        if (evaluationDue && evaluates()) { saveStart(); }
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent() || discount.isOn();
         if (trainer.stepsDone() == 0 && evaluates() && watch.evaluation().orElseThrow().countsStart()) {
-            if (savedAt < 0) { save(0, evaluate(0), false); }
+            if (savedAt < 0) { saveStart(); }
         } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { discount.start(measure(0)); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
         boolean ended = best.isPatienceUsed() || trainer.endsRun() || isBudgetUsed(); // before the run was resumed
@@ -202,6 +217,11 @@ public final class RunLoop {
                 if (next.end().get() == End.INTERRUPTED) { trainer.ranks().sum(0); }
                 return next.end().get();
             }
+            if (losesBest(next.evaluated())) {
+                warn("not_saved", "the run ends after step " + trainer.stepsDone() + " of " + total
+                        + ", because the next step would lose its best weights. Continue it with --resume true.");
+                return End.INTERRUPTED;
+            }
             if (next.saves() && keepsFailingToSave()) {
                 warn("not_saved", "the run ends after step " + trainer.stepsDone() + " of " + total + ", because "
                         + MOST_FAILED_SAVES + " checkpoints in a row were not saved.");
@@ -210,6 +230,23 @@ public final class RunLoop {
         }
         settle();
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
+    }
+
+    /** Evaluates and saves the weights with which the steps begin. */
+    private void saveStart() {
+        OptionalDouble evaluated = evaluate(trainer.stepsDone());
+        save(trainer.stepsDone(), evaluated, false);
+        if (losesBest(evaluated)) {
+            throw unsaved.orElseGet(() -> new CheckpointException("The first rank could not save a checkpoint."));
+        }
+    }
+
+    /** Waits for the checkpoint of the best weights, and on a full disk for space. Returns whether it has failed. */
+    private boolean losesBest(OptionalDouble evaluated) {
+        if (evaluated.isEmpty() || !evaluated.equals(best.value()) || !settings.loadBestModelAtEnd()) { return false; }
+        settle();
+        if (unsaved.isPresent() && trainer.ranks().size() == 1) { saveNow(trainer.stepsDone()); }
+        return trainer.ranks().sum(unsaved.isPresent() ? 1 : 0)[0] > 0;
     }
 
     /** Only the first rank knows of failures. It waits for the current checkpoint only if that one decides. */
@@ -249,8 +286,14 @@ public final class RunLoop {
         } else if (step == until) { end = Optional.of(step < total ? End.INTERRUPTED : End.FINISHED); }
         boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());
         boolean due = step % settings.savesEvery(total, source.stepsPerEpoch()) == 0
-                || hasPassed(settings.saveInterval(), savedNanos);
+                || hasPassed(saveInterval(settings, trainer.canRollBack()), savedNanos);
         return new Next(evaluated, end.isPresent() || isBest || due, end);
+    }
+
+    /** @param rollsBack whether the run can return to a checkpoint, which the clock must then not choose */
+    static Optional<Duration> saveInterval(RunSettings settings, boolean rollsBack) {
+        return settings.saveInterval()
+                .or(() -> Optional.of(SAVE_TIME).filter(_ -> !rollsBack && settings.savesEvery(1, 1) < Long.MAX_VALUE));
     }
 
     private boolean isBudgetUsed() { return watch.budget().filter(BudgetClock::hasExpired).isPresent(); }

@@ -76,6 +76,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
                         .writeAs(RunFolder.AVERAGED, run.policy(), folder);
                 host.listener().message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
             }
+            folder.removeEarlier();
         } catch (RuntimeException e) {
             DiskSpace disk = new DiskSpace(folder.root(), host.context().stop(), host.notices());
             if (!lost.isEmpty() && disk.await(SavedModel.bytes(settings, run.policy()))) {

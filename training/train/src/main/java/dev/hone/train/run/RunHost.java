@@ -5,6 +5,8 @@ import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.eval.TrainingQuestions;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunListeners;
@@ -38,6 +40,16 @@ record RunHost(TrainingJob.RunContext context, RunFolder folder, RunListeners li
 
     /** Whether this rank writes the files and messages. */
     boolean isFirst() { return context.ranks().isFirst(); }
+
+    /** The first rank claims the folder for all. */
+    OutFolder claim() {
+        try {
+            return isFirst() ? OutFolder.claim(folder.root(), notices(), OutFiles.RUN) : OutFolder.none();
+        } catch (RuntimeException refused) {
+            listener.close();
+            throw refused;
+        }
+    }
 
     Notices notices() { return listener.notices(); }
 

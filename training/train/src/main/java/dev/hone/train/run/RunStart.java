@@ -47,7 +47,6 @@ final class RunStart {
     /** Rejects a folder with another run, unless the user resumes or overwrites it. */
     static void requireFree(JobSettings job, RunFolder folder) {
         RunSettings settings = job.run();
-        folder.requireOwn();
         List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).allSteps();
         // A run without steps has no checkpoint. To resume it, its head is fitted again.
         boolean refits = job.totalSteps(1) == 0 && settings.earlier().manifest().text("head_fit").equals("only");
@@ -57,7 +56,7 @@ final class RunStart {
                     steps.isEmpty() ? "a model without checkpoints" : "checkpoints up to step " + steps.getFirst(),
                     "an empty folder for a new run", folder.root(),
                     (steps.isEmpty() ? "Choose" : "Continue with --resume true, choose")
-                            + " another --out, or set --overwrite true to delete the files of the old run.");
+                            + " another --out, or set --overwrite true to replace the old run.");
         }
     }
 

@@ -3,7 +3,6 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.train.checkpoint.CheckpointException;
-import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
@@ -44,7 +43,7 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         long done = run.trainer().stepsDone();
         boolean best = host.isFirst() && end.isComplete() && settings.loadBestModelAtEnd() && loop.keepsBest();
         if (run.settings().training().sharding() != Sharding.NONE) { best = host.ranks().sum(best ? 1 : 0)[0] > 0; }
-        long kept = best ? run.checkpointing().best().map(CheckpointState::step).orElse(done) : done;
+        long kept = best ? loop.restoreBest() : done;
         if (kept == 0 && done > 0) {
             host.listener().message(
                     "the steps did not lower the held-out loss, so the model keeps its weights from before them");

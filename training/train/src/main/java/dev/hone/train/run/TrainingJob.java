@@ -10,6 +10,7 @@ import dev.hone.text.data.RowCache;
 import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.EarlierRun;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.Recipe;
@@ -124,7 +125,7 @@ public final class TrainingJob<M extends Model> {
 
     /** Trains until the last step or until the run is stopped. */
     public RunSummary run() {
-        try (RunListeners _ = host.listener()) {
+        try (OutFolder _ = host.claim(); RunListeners _ = host.listener()) {
             EarlierRun earlier = plan.settings().run().earlier();
             RunRules rules = RunRules.of(earlier).among(host.ranks());
             RunSummary summary = earlier.during(() -> rules.during(() -> phases(rules)));

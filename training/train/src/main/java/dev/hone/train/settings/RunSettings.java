@@ -20,8 +20,8 @@ public record RunSettings(
         @Setting(value = "false", needs = "resume true", doc = "Resume even if settings or data have changed since the"
                 + " checkpoint, which changes the result.")
         boolean resumeAnyway,
-        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Delete an earlier run's files in --out and"
-                + " start again. Other files stay.")
+        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Replace an earlier run in --out. Its"
+                + " model stays until the new one is saved.")
         boolean overwrite,
         @Setting(value = "0", min = 0, doc = "Stop with a checkpoint after this step; below 1, a share of the run; 0 ="
                 + " never. The learning rate schedule is unchanged; continue with --resume and another stop_at.")
@@ -38,7 +38,8 @@ public record RunSettings(
         @Setting(value = "500", min = 0, needs = "save_strategy steps", doc = "Steps between checkpoints; below 1, a"
                 + " share of the run; 0 = same as save_strategy no.")
         double saveSteps,
-        @Setting(doc = "Also write a checkpoint if this time has passed since the last one, such as 15m.")
+        @Setting(doc = "Also write a checkpoint if this time has passed since the last one. Default: 15m, unless"
+                + " save_strategy is no or the run has a kl_limit.")
         Optional<String> saveTime,
         @Setting(value = "2", min = 1, doc = "Checkpoints to keep, in addition to the best one.")
         int saveTotalLimit,

@@ -38,7 +38,7 @@ class CheckpointStoreTest {
                 }
             }
             assertThat(store.best()).isEmpty();
-            assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-5");
+            assertThat(names()).containsExactly("checkpoint-5");
         }
     }
 
@@ -61,7 +61,7 @@ class CheckpointStoreTest {
     void theLastFewStay() {
         try (CheckpointStore store = open(2)) {
             CheckpointSamples.save(store, 1, 2, 3, 10);
-            assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-10", "checkpoint-3");
+            assertThat(names()).containsExactly("checkpoint-10", "checkpoint-3");
         }
     }
 
@@ -72,12 +72,12 @@ class CheckpointStoreTest {
             CheckpointSamples.save(store, CheckpointSamples.evaluated(2, 2.0, 2.0));
             CheckpointSamples.save(store, CheckpointSamples.evaluated(3, 2.5, 2.0));
             CheckpointSamples.save(store, CheckpointSamples.evaluated(4, 2.6, 2.0));
-            assertThat(names()).containsExactly(".checkpoints.lock", "best", "checkpoint-2", "checkpoint-4");
+            assertThat(names()).containsExactly("best", "checkpoint-2", "checkpoint-4");
             try (Checkpoint best = store.best().orElseThrow()) {
                 assertThat(best.state().step()).isEqualTo(2);
             }
             CheckpointSamples.save(store, CheckpointSamples.evaluated(5, 1.0, 1.0));
-            assertThat(names()).containsExactly(".checkpoints.lock", "best", "checkpoint-5");
+            assertThat(names()).containsExactly("best", "checkpoint-5");
         }
     }
 
@@ -90,7 +90,7 @@ class CheckpointStoreTest {
             try (Checkpoint checkpoint = store.newestGood().orElseThrow()) {
                 assertThat(CheckpointSamples.distinctValues(checkpoint)).containsExactly(5f);
             }
-            assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-4", "checkpoint-5");
+            assertThat(names()).containsExactly("checkpoint-4", "checkpoint-5");
         }
     }
 
@@ -105,7 +105,7 @@ class CheckpointStoreTest {
             }
             assertThat(warnings).singleElement().asString().contains("checkpoint-9").contains("4 bytes");
             CheckpointSamples.save(store, 2, 3);
-            assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-2", "checkpoint-3", "checkpoint-9");
+            assertThat(names()).containsExactly("checkpoint-2", "checkpoint-3", "checkpoint-9");
         }
     }
 
@@ -175,11 +175,11 @@ class CheckpointStoreTest {
         assertThatThrownBy(() -> CheckpointSamples.save(store, 2)).isInstanceOf(CheckpointException.class)
                 .hasMessageContaining("step 2")
                 .hasMessageContaining("Free some space. Older checkpoints are unchanged.");
-        assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-1");
+        assertThat(names()).containsExactly("checkpoint-1");
         store.awaitIdle();
         full.set(false);
         CheckpointSamples.save(store, 3);
-        assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-3");
+        assertThat(names()).containsExactly("checkpoint-3");
         store.close();
     }
 
@@ -208,16 +208,6 @@ class CheckpointStoreTest {
             assertThat(Thread.interrupted()).isTrue();
             store.newestGood().orElseThrow().close();
         }
-    }
-
-    @Test
-    void aSecondStoreOnTheFolderIsRefused() {
-        try (CheckpointStore store = open(1)) {
-            assertThatThrownBy(() -> open(1)).isInstanceOf(CheckpointException.class)
-                    .hasMessageContaining("this process writing checkpoints").hasMessageContaining(folder.toString());
-            CheckpointSamples.save(store, 1);
-        }
-        open(1).close();
     }
 
     @Test
@@ -257,7 +247,7 @@ class CheckpointStoreTest {
         Path target = Files.createDirectory(folder.resolve("elsewhere"));
         Path link = Files.createSymbolicLink(RunFiles.temporary(folder.resolve("checkpoint-8")), target);
         open(3).close();
-        assertThat(names()).containsExactlyInAnyOrder(".checkpoints.lock", "checkpoint-1", "checkpoint-2",
+        assertThat(names()).containsExactlyInAnyOrder("checkpoint-1", "checkpoint-2",
                 "checkpoint-3.tmp-mine", "elsewhere", "notes.tmp-1", link.getFileName().toString());
     }
 
@@ -282,7 +272,7 @@ class CheckpointStoreTest {
                 assertThatThrownBy(() -> store.saveAsync(CheckpointSamples.state(1), Map.of(), Map.of(),
                         Map.of(name, new byte[0]))).isInstanceOf(IllegalArgumentException.class);
             }
-            assertThat(names()).containsExactly(".checkpoints.lock");
+            assertThat(names()).isEmpty();
         }
         assertThatThrownBy(() -> open(0)).isInstanceOf(IllegalArgumentException.class);
     }

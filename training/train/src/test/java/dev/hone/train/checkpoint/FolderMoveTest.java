@@ -51,7 +51,6 @@ class FolderMoveTest {
         fill(source, "new", FILES.subList(moved, FILES.size()));
         Files.writeString(journal(), source.getFileName() + "\n" + String.join("\n", FILES) + "\n.\n");
         assertThat(steps()).isEmpty();
-        new RunFolder(root).requireOwn();
         restart();
         assertWhole("new");
     }
@@ -71,7 +70,7 @@ class FolderMoveTest {
         fill(root.resolve(".probe-" + UUID.randomUUID()), "", List.of("first"));
         assertThat(steps()).isEmpty();
         restart();
-        assertThat(RunFiles.names(root)).containsExactly(CheckpointLock.FILE);
+        assertThat(RunFiles.names(root)).isEmpty();
     }
 
     @Test

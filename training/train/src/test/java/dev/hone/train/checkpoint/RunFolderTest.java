@@ -67,7 +67,7 @@ class RunFolderTest {
     }
 
     @Test
-    void clearingTakesAllThatRunsLeftAndNothingElse() throws IOException {
+    void anOverwrittenRunLosesItsModelsOnlyAfterTheNewOneIsSaved() throws IOException {
         for (String left : List.of("model/adapter_config.json", "model/ilql_heads.safetensors", "critic/config.json",
                 "model/model-00001-of-00002.safetensors", "model-adapter/adapter_model.safetensors", "manifest.json",
                 "model/model.safetensors.0f8fad5b-d9cb-469f-a165-70867728950e.tmp", "rollouts.jsonl", "report.html",
@@ -81,9 +81,15 @@ class RunFolderTest {
         List<String> usersFiles = List.of("data.jsonl", "model/notes.txt", "reference/paper.pdf",
                 "tensorboard/logo.png");
         for (String name : usersFiles) { write(name); }
-        new RunFolder(folder).clear();
+        RunFolder run = new RunFolder(folder);
+        run.clear();
+        assertThat(files()).contains("model/adapter_config.json", "critic/config.json").doesNotContain("manifest.json");
+        assertThat(run.finished()).isEmpty();
+        run.put("model", place -> RunFiles.replace(place.resolve("config.json"), new byte[1]));
+        run.removeEarlier();
+        assertThat(run.finished()).containsExactly(folder.resolve("model"));
         assertThat(files()).containsExactlyElementsOf(
-                Stream.concat(Stream.of(CheckpointLock.FILE), usersFiles.stream()).sorted().toList());
+                Stream.concat(Stream.of("model/config.json"), usersFiles.stream()).sorted().toList());
         assertThat(folder.resolve("critic")).doesNotExist();
     }
 
@@ -113,18 +119,5 @@ class RunFolderTest {
         write(former + "/notes.txt");
         new RunFolder(folder).clearLeftovers(CheckpointSamples.NO_WARNING);
         assertThat(files()).containsExactly("model/config.json", "model/notes.txt");
-    }
-
-    @Test
-    void whatNoRunWroteIsNotWrittenOver() throws IOException {
-        RunFolder run = new RunFolder(folder);
-        write("model/notes.txt");
-        run.requireOwn();
-        Path weights = write("model/model.safetensors");
-        assertThatThrownBy(run::requireOwn).isInstanceOf(CheckpointException.class)
-                .hasMessageContaining("model, which was not written by a run");
-        Files.delete(weights);
-        write("checkpoint-500/trainer_state.json");
-        assertThatThrownBy(run::requireOwn).hasMessageContaining("checkpoint-500, which was not written by a run");
     }
 }
