@@ -33,11 +33,11 @@ class UsersFilesTest {
                     + " --learning_rate 1e-4,1e-3 --reduction_factor 1 --overwrite"),
             Map.entry("evaluate", MODEL + " --before {inputs}/other --data {rows} --reward exact_match --max_new_tokens 2"),
             Map.entry("benchmark", MODEL + " --suite text --data {inputs}/texts.jsonl"),
-            Map.entry("gate", " --model {inputs}/reward --data {pairs} --gate_accuracy 0 --fail_if_length_suffices false"),
+            Map.entry("gate", " --reward_model {inputs}/reward --data {pairs} --gate_accuracy 0.01 --fail_if_length_suffices false"),
             Map.entry("annotate", MODEL + " --before {inputs}/other --data {rows} --max_new_tokens 2 --write_only"),
             Map.entry("generate", MODEL + " --prompt Hello --max_new_tokens 2 --out {out}/rows.jsonl"),
             Map.entry("score", MODEL + " --data {rows} --out {out}/rows.jsonl"),
-            Map.entry("label", " --data {pairs} --reward length(target=5) --out {out}/rows.jsonl"),
+            Map.entry("label", " --data {pairs} --reward regex(pattern=a) --out {out}/rows.jsonl"),
             Map.entry("export", " --model {model} --type f16 --out {out}/model.gguf"),
             Map.entry("merge", " --model {inputs}/adapter/model"),
             Map.entry("new", " --like {model}")));
@@ -116,7 +116,7 @@ class UsersFilesTest {
             }
             if (!Files.exists(out)) { continue; }
             Map<String, String> before = files(out);
-            assertThat(run(words, out).refusal()).as(before.toString()).contains("hone: out");
+            assertThat(run(words, out).refusal()).as(before.toString()).contains("out: found");
             assertThat(files(out)).isEqualTo(before);
         }
         if (List.of("merge", "new").contains(command)) { return; }
@@ -134,14 +134,15 @@ class UsersFilesTest {
                 .filter(command -> command.stage().filter(stage -> stage.makes().isModel()).isEmpty())
                 .map(Command::name);
         assertThat(writers.filter(name -> !COMMANDS.containsKey(name))).containsExactlyInAnyOrder("quickstart",
-                "episodes", "doctor");
+                "train", "episodes", "doctor");
     }
 
     @ParameterizedTest
     @CsvSource({"quickstart, data/questions.jsonl", "quickstart, base/config.json",
+            "train --model {model} --data {rows}, report.html",
             "doctor --report --out {out}/page.md, page.md", "export --model {model} --type onnx, hone-onnx.json",
             "annotate --data {pairs}, pairs.jsonl", "annotate --data {pairs}, records.jsonl",
-            "episodes --model {model} --data {rows} --tools calculator --out {out}/rows.jsonl, rows.jsonl",
+            "episodes --model {model} --data {rows} --environment calculator --out {out}/rows.jsonl, rows.jsonl",
             "rlhf --model {model} --prompts {rows} --rater people, ratings/rate/to-rate.jsonl"})
     void longCommandsRefuseToo(String words, String name) throws IOException {
         plant(folder, name, new Random(0));

@@ -5,8 +5,6 @@ import module java.base;
 /** A lock against a second writer in any process. The operating system releases it if the process dies. */
 public final class LockFile implements AutoCloseable {
     private static final String HOLDER = "process ";
-    /** The lock is beyond the content, because Windows forbids reading a locked range. */
-    private static final long POSITION = Long.MAX_VALUE - 1;
     /** A POSIX process loses a lock when it closes any handle of the file. So no file is opened twice. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -47,7 +45,7 @@ public final class LockFile implements AutoCloseable {
 
     private static boolean lock(RandomAccessFile file, Path path, Consumer<String> notes) {
         try {
-            return file.getChannel().tryLock(POSITION, 1, false) != null;
+            return FileLocks.tryLock(file.getChannel());
         } catch (OverlappingFileLockException otherClassLoader) {
             return false;
         } catch (IOException unsupported) {

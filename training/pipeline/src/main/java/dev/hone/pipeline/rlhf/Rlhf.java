@@ -113,7 +113,13 @@ public final class Rlhf {
     }
 
     /** Claims the folder. Hold it from {@link #write} to the end, so that it stays locked while people rate. */
-    public OutFolder claim() { return OutFolder.claim(settings.out(), notes, OutFiles.RLHF, OutFiles.PIPELINE); }
+    public OutFolder claim() {
+        if (!Files.exists(file())) { // the pipeline checks this too, but only after the planning
+            RlhfStages.kinds(settings, method)
+                    .forEach((stage, kind) -> OutFolder.require(settings.out().resolve(stage), kind.writes()));
+        }
+        return OutFolder.claim(settings.out(), notes, OutFiles.RLHF, OutFiles.PIPELINE);
+    }
 
     private Path file() { return settings.out().resolve(FILE); }
 

@@ -122,7 +122,7 @@ public final class OutFolder implements AutoCloseable {
         String named = String.join(", ", files.subList(0, Math.min(MOST_NAMED, files.size())))
                 + (files.size() > MOST_NAMED ? " and " + (files.size() - MOST_NAMED) + " more" : "");
         throw new ConfigException(new Problem("out", named + ", which this command has not written",
-                "no such file, because it could be replaced", folder.toString(),
+                "no file that it would replace", folder.toString(),
                 "Nothing was changed. Choose another --out, or move " + (files.size() > 1 ? "these files" : "this file")
                         + " away."));
     }
