@@ -380,7 +380,7 @@ public final class CommonOptions {
         /** Resume even if settings or data have changed since the checkpoint, which changes the result. Default:
             false. Key: {@code resume_anyway}. */
         default B resumeAnyway(boolean value) { return with("resume_anyway", value); }
-        /** Delete an earlier run's files in --out and start again. Other files stay. Default: false. Key:
+        /** Replace an earlier run in --out. Its model stays until the new one is saved. Default: false. Key:
             {@code overwrite}. */
         default B overwrite(boolean value) { return with("overwrite", value); }
         /** Stop with a checkpoint after this step; below 1, a share of the run; 0 = never. The learning rate
@@ -401,8 +401,8 @@ public final class CommonOptions {
         /** Steps between checkpoints; below 1, a share of the run; 0 = same as save_strategy no. A number of at
             least 0. Default: 500. Key: {@code save_steps}. */
         default B saveSteps(double value) { return with("save_steps", value); }
-        /** Also write a checkpoint if this time has passed since the last one, such as 15m. Optional. Key:
-            {@code save_time}. */
+        /** Also write a checkpoint if this time has passed since the last one. Default: 15m, unless save_strategy is
+            no or the run has a kl_limit. Optional. Key: {@code save_time}. */
         default B saveTime(String value) { return with("save_time", value); }
         /** Checkpoints to keep, in addition to the best one. A whole number of at least 1. Default: 2. Key:
             {@code save_total_limit}. */

@@ -133,6 +133,38 @@ class SftOutputTest {
     }
 
     @Test
+    void aRunTakesNoFurtherStepIfItsBestWeightsAreNotSaved() throws Exception {
+        Path shell = Path.of("/bin/bash");
+        assumeTrue(Files.isExecutable(shell), "needs a shell that limits the size of files");
+        Runs runs = Runs.in(folder);
+        Path out = folder.resolve("run");
+        String[] flags = {"--eval_split", "0.25", "--eval_steps", "2", "--resume"};
+        runs.run(out, 2, flags);
+        List<String> limited = List.of(shell.toString(), "-c", "ulimit -f 100 && exec \"$@\"", "limited");
+        try (HoneProcess hone = HoneProcess.start(limited, folder.resolve("log"), runs.words(out, 8, flags))) {
+            assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2);
+            assertThat(hone.log()).contains("the run ends after step 4 of 8, because the next step would lose its best");
+        }
+        runs.run(out, 8, flags);
+        runs.run(folder.resolve("whole"), 8, flags);
+        assertThat(Runs.weights(out.resolve("model"))).isEqualTo(Runs.weights(folder.resolve("whole/model")));
+    }
+
+    @Test
+    void otherWeightsDoNotStandInForALostBestCheckpoint() throws IOException {
+        Runs runs = Runs.in(folder);
+        Path out = folder.resolve("run");
+        String[] worst = {"--eval_split", "0.25", "--eval_steps", "1", "--metric_for_best_model", "eval_loss",
+                "--greater_is_better", "true", "--resume"};
+        runs.run(out, 3, worst);
+        Files.writeString(out.resolve(Files.readString(out.resolve("best")).strip()).resolve("model.safetensors"), "x");
+        List<String> words = runs.words(out, 4, worst);
+        refused(Cli.run(words.toArray(String[]::new)), "no intact checkpoint of the best evaluation");
+        words.addAll(List.of("--load_best_model_at_end", "false"));
+        assertThat(Cli.run(words.toArray(String[]::new)).code()).isZero();
+    }
+
+    @Test
     void aCheckpointThatFindsNoRoomIsToldTheOlderOneOpensAndNothingIsLost() throws Exception {
         Path shell = Path.of("/bin/bash");
         assumeTrue(Files.isExecutable(shell), "needs a shell that limits the size of files");

@@ -6,6 +6,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.train.checkpoint.OutFolder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,10 @@ class LabelCommandTest {
 
     @Test
     void aJudgeThatScoresNothingFailsAndLeavesTheOutputAsItWas() throws IOException {
-        Path out = Files.writeString(folder.resolve("out.jsonl"), "earlier");
+        Path out = folder.resolve("out.jsonl");
+        try (OutFolder _ = OutFolder.claimFiles(List.of(out))) {
+            Files.writeString(out, "earlier");
+        }
         assertThat(label("{\"prompt\":\"q\",\"chosen\":\"no\",\"rejected\":\"maybe\"}\n")).isEqualTo(2);
         assertThat(told.toString(StandardCharsets.UTF_8)).contains("scored none", "no verdict");
         assertThat(out).hasContent("earlier");

@@ -84,8 +84,8 @@ class AnnotationTest {
 
     @Test
     void aFailedSaveReleasesTheFolderAndAnInterruptDoesNotFailIt() throws IOException {
-        Path obstacle = Files.createDirectories(out().resolve("pairs.jsonl.tmp/obstacle"));
         AnnotationServer server = start(ROWS, Map.of());
+        Path obstacle = Files.createDirectories(out().resolve("pairs.jsonl.tmp/obstacle"));
         JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
         server.post("/annotate/judge", judgement(first, "Ada", "groups", ranked(first, "good", "<b>worst</b>=bad")));
         assertThatThrownBy(server::close).isInstanceOf(UncheckedIOException.class);

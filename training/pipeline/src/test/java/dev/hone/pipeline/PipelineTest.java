@@ -19,6 +19,8 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.MessageStream;
 import dev.hone.train.report.TimeAccount;
@@ -53,6 +55,12 @@ class PipelineTest {
 
         @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
             Path out = job(config).run().out();
+            try (OutFolder _ = OutFolder.claim(out, _ -> {}, OutFiles.RUN)) {
+                return train(config, out);
+            }
+        }
+
+        private Outcome train(Config config, Path out) {
             String name = out.getFileName().toString();
             if (name.equals(refusing)) { throw new DataException("a broken row"); }
             performed.put(name, config.toMap());

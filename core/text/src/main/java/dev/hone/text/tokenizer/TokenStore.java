@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.io.FileLocks;
 import dev.hone.config.io.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +64,8 @@ public final class TokenStore implements AutoCloseable {
         try {
             RandomAccessFile shared = new RandomAccessFile(path.toFile(), "rw");
             file = shared;
-            // The lock is beyond the content, because Windows forbids reading a locked range.
-            boolean writes = shared.getChannel().tryLock(Long.MAX_VALUE - 1, 1, false) != null;
-            if (!writes) { shared.getChannel().lock(Long.MAX_VALUE - 1, 1, true).release(); }
+            boolean writes = FileLocks.tryLock(shared.getChannel());
+            if (!writes) { FileLocks.await(shared.getChannel()); }
             readIndex(shared);
             if (writes) {
                 shared.setLength(end); // a killed process can leave a part of an entry

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SyncedLogTest {
@@ -34,6 +36,21 @@ class SyncedLogTest {
         Path file = Files.writeString(folder.resolve("log"), "{\"a\":1}\nx\n{\"a\":2}\n");
         assertThat(reopened(file)).containsExactly("{\"a\":1}", "{\"a\":2}");
         assertThat(notes).singleElement().asString().contains("line 2");
+    }
+
+    /** A mounted bucket stores a new file only then. The new handle shows because it creates the moved file again. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "an open file cannot be moved")
+    void aNewFileIsClosedOnceBeforeItsFirstRowIsConfirmed() throws IOException {
+        Path file = folder.resolve("log");
+        try (SyncedLog log = SyncedLog.open(file, _ -> {}, notes::add)) {
+            Path first = Files.move(file, folder.resolve("first"));
+            log.append(Map.of("a", 1));
+            assertThat(first).hasContent("{\"a\":1}");
+            Files.move(file, folder.resolve("second"));
+            log.append(Map.of("a", 2));
+            assertThat(file).doesNotExist();
+        }
     }
 
     @Test
