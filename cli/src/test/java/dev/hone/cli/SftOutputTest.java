@@ -143,7 +143,8 @@ class SftOutputTest {
         List<String> limited = List.of(shell.toString(), "-c", "ulimit -f 100 && exec \"$@\"", "limited");
         try (HoneProcess hone = HoneProcess.start(limited, folder.resolve("log"), runs.words(out, 8, flags))) {
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2);
-            assertThat(hone.log()).contains("the run ends after step 4 of 8, because the next step would lose its best");
+            assertThat(hone.log())
+                    .contains("the run ends after step 4 of 8, because the next step would lose its best");
         }
         runs.run(out, 8, flags);
         runs.run(folder.resolve("whole"), 8, flags);

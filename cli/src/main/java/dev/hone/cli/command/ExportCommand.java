@@ -69,7 +69,8 @@ public final class ExportCommand extends Command {
             OutFolder.require(settings.out(), OutFiles.ONNX);
             return OutFolder.none();
         }
-        return OutFolder.claimFiles(Stream.concat(GgufExport.files(settings.out()), Stream.of(modelfile(settings))).toList());
+        return OutFolder
+                .claimFiles(Stream.concat(GgufExport.files(settings.out()), Stream.of(modelfile(settings))).toList());
     }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -31,9 +31,11 @@ class UsersFilesTest {
             Map.entry("pipeline", " {inputs}/stages.yaml --overwrite"),
             Map.entry("sweep", " sft" + STEPS + " --data {rows} --eval_split 0.25 --verdict false"
                     + " --learning_rate 1e-4,1e-3 --reduction_factor 1 --overwrite"),
-            Map.entry("evaluate", MODEL + " --before {inputs}/other --data {rows} --reward exact_match --max_new_tokens 2"),
+            Map.entry("evaluate",
+                    MODEL + " --before {inputs}/other --data {rows} --reward exact_match --max_new_tokens 2"),
             Map.entry("benchmark", MODEL + " --suite text --data {inputs}/texts.jsonl"),
-            Map.entry("gate", " --reward_model {inputs}/reward --data {pairs} --gate_accuracy 0.01 --fail_if_length_suffices false"),
+            Map.entry("gate",
+                    " --reward_model {inputs}/reward --data {pairs} --gate_accuracy 0.01 --fail_if_length_suffices false"),
             Map.entry("annotate", MODEL + " --before {inputs}/other --data {rows} --max_new_tokens 2 --write_only"),
             Map.entry("generate", MODEL + " --prompt Hello --max_new_tokens 2 --out {out}/rows.jsonl"),
             Map.entry("score", MODEL + " --data {rows} --out {out}/rows.jsonl"),
@@ -169,7 +171,8 @@ class UsersFilesTest {
         String rlhf = "rlhf --model {model} --write_only --overwrite --preferences ";
         succeeds(rlhf + "{sums}", folder);
         Map<String, String> before = files(folder);
-        assertThat(run(rlhf + folder.resolve("data/pairs.jsonl"), folder).refusal()).contains("overwrite its own input");
+        assertThat(run(rlhf + folder.resolve("data/pairs.jsonl"), folder).refusal())
+                .contains("overwrite its own input");
         assertThat(files(folder)).isEqualTo(before);
     }
 }

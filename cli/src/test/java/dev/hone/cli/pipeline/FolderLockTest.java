@@ -19,7 +19,8 @@ class FolderLockTest {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"One row.\"}");
         Path file = Files.writeString(folder.resolve("pipeline.yaml"),
                 "out: %s\nmodel: %s\nstages:\n  - command: sft\n    data: %s\n".formatted(out, Cli.MODEL, rows));
-        try (OutFolder _ = CompletableFuture.supplyAsync(() -> OutFolder.claim(out, _ -> {}, OutFiles.PIPELINE)).join()) {
+        try (OutFolder _ = CompletableFuture.supplyAsync(() -> OutFolder.claim(out, _ -> {}, OutFiles.PIPELINE))
+                .join()) {
             Cli second = Cli.run("pipeline", file.toString());
             assertThat(second.code()).isEqualTo(2);
             assertThat(second.err()).contains("no other run that writes to this folder");

@@ -53,7 +53,6 @@ import dev.hone.train.settings.RehearsalSettings;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
 public final class Pipeline {
-
     private final PipelineSettings settings;
     private final PipelinePlan plan;
     private final PipelineState state;

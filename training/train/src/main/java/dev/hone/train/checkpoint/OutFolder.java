@@ -193,7 +193,5 @@ public final class OutFolder implements AutoCloseable {
     }
 
     /** Lists the written files, and releases the folder. */
-    @Override public synchronized void close() {
-        while (!releases.isEmpty()) { releases.pop().run(); }
-    }
+    @Override public synchronized void close() { while (!releases.isEmpty()) { releases.pop().run(); } }
 }
