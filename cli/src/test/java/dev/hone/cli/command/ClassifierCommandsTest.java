@@ -185,7 +185,7 @@ class ClassifierCommandsTest {
         Optional<Path> model = Optional.of(folder.resolve("run/model"));
         List<AutoCloseable> opened = new ArrayList<>();
         NamedReward cost = new CostSettings(List.of(), model, Optional.empty(), Optional.empty(), false,
-                Optional.of("x")).chosen().getFirst()
+                Optional.of("x"), false).chosen().getFirst()
                 .open(opened, Optional.empty());
         try (ModelReward reward = (ModelReward) cost.function()) {
             assertThat(reward.scoreAll(List.of(RewardInput.text("any prompt", text(0), Map.of()))).getFirst().total())

@@ -12,14 +12,6 @@ public final class Descriptions {
 
     private Descriptions() {}
 
-    /** Help for a terminal of {@code width} columns, but at least 40: settings by record, aligned and wrapped. */
-    public static String help(int width, List<? extends Class<? extends Record>> records) {
-        return help(width, ConfigReader.of(records));
-    }
-
-    /** Help for the settings of a reader, with its defaults. */
-    public static String help(int width, ConfigReader reader) { return help(width, reader, Map.of(), List.of()); }
-
     /**
      * Help for some settings of a reader.
      *
@@ -77,14 +69,6 @@ public final class Descriptions {
         return text.strip().replaceAll("\\s+", " ").replaceAll("(.{1," + width + "})( |$)", "$1\n").lines().toList();
     }
 
-    /**
-     * A YAML template with a comment and the default for each setting. Required settings have no value, and optional
-     * ones are commented out. After you fill in the required settings, the file is equivalent to the defaults.
-     */
-    public static String yamlTemplate(List<? extends Class<? extends Record>> records) {
-        return yamlTemplate(ConfigReader.of(records));
-    }
-
     /** The template for the settings of a reader, with its defaults. */
     public static String yamlTemplate(ConfigReader reader) {
         StringBuilder text = new StringBuilder();
@@ -119,14 +103,6 @@ public final class Descriptions {
                     .collect(Collectors.joining(" | ", "| ", " |\n")));
         }
         return text.toString();
-    }
-
-    /**
-     * The JSON schema (draft 2020-12) of a configuration file, for completion and checks in editors. It accepts the
-     * same files as a {@link ConfigReader}, except for null, which a reader treats as the default.
-     */
-    public static String jsonSchema(List<? extends Class<? extends Record>> records) {
-        return jsonSchema(ConfigReader.of(records));
     }
 
     /** The schema for the settings of a reader, with its defaults. */

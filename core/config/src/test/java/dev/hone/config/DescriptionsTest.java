@@ -21,7 +21,9 @@ class DescriptionsTest {
             String name) {
     }
 
-    private static JsonNode schema() { return JsonMapper.shared().readTree(Descriptions.jsonSchema(RECORDS)); }
+    private static JsonNode schema() {
+        return JsonMapper.shared().readTree(Descriptions.jsonSchema(ConfigReader.of(RECORDS)));
+    }
 
     @Test
     void theSchemaIsClosedAndNamesEveryKeyAndAlias() {
@@ -73,7 +75,7 @@ class DescriptionsTest {
 
     @Test
     void aRequiredKeyMayBeGivenUnderAnyOfItsNames() {
-        JsonNode schema = JsonMapper.shared().readTree(Descriptions.jsonSchema(List.of(Named.class)));
+        JsonNode schema = JsonMapper.shared().readTree(Descriptions.jsonSchema(ConfigReader.of(List.of(Named.class))));
         assertThat(schema.has("required")).isFalse();
         assertThat(schema.at("/allOf/0/oneOf").toString())
                 .isEqualTo("[{\"required\":[\"name\"]},{\"required\":[\"id\"]},{\"required\":[\"title\"]}]");
@@ -82,7 +84,7 @@ class DescriptionsTest {
 
     @Test
     void helpIsGroupedAlignedAndComplete() {
-        String help = Descriptions.help(140, RECORDS);
+        String help = Descriptions.help(140, ConfigReader.of(RECORDS), Map.of(), List.of());
         assertThat(help.lines()).startsWith("Training run:").contains("The objective:");
         assertThat(help).contains("  --packing                          Lay rows end to end. (default: false)\n")
                 .contains("Folder of the model. (required)\n").contains("Name of the run. (optional)\n")
@@ -101,9 +103,10 @@ class DescriptionsTest {
     @ParameterizedTest
     @ValueSource(ints = {40, 60, 80, 120})
     void helpKeepsToTheWidthOfTheTerminal(int width) {
-        assertThat(Descriptions.help(width, RECORDS).lines())
+        assertThat(Descriptions.help(width, ConfigReader.of(RECORDS), Map.of(), List.of()).lines())
                 .allSatisfy(line -> assertThat(line.stripTrailing()).hasSizeLessThanOrEqualTo(Math.max(width, 48)));
-        assertThat(Descriptions.help(-1, RECORDS)).isEqualTo(Descriptions.help(40, RECORDS));
+        assertThat(Descriptions.help(-1, ConfigReader.of(RECORDS), Map.of(), List.of()))
+                .isEqualTo(Descriptions.help(40, ConfigReader.of(RECORDS), Map.of(), List.of()));
     }
 
     @Test

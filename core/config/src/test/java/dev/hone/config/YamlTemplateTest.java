@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class YamlTemplateTest {
-    private static final String TEMPLATE = Descriptions.yamlTemplate(List.of(TrainingRun.class, Smoothing.class));
+    private static final String TEMPLATE = Descriptions
+            .yamlTemplate(ConfigReader.of(List.of(TrainingRun.class, Smoothing.class)));
 
     @TempDir
     Path folder;

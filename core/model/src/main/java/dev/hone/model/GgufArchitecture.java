@@ -59,13 +59,6 @@ public enum GgufArchitecture {
         SEPARATE_HEAD
     }
 
-    /** Internal: the service through which the deprecated methods reach the families, which depend on this package. */
-    public interface Names {
-        Optional<String> inFolder(String family, String name);
-
-        Optional<String> inFile(String family, String name);
-    }
-
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String NAME = "general.architecture";
     private static final String WORDS = "token_embd.weight";
@@ -188,10 +181,6 @@ public enum GgufArchitecture {
 
     private static String titles() {
         return Stream.of(values()).map(each -> each.title).distinct().collect(Collectors.joining(", "));
-    }
-
-    private static Names names() {
-        return ServiceLoader.load(Names.class, Names.class.getClassLoader()).findFirst().orElseThrow();
     }
 
     /**

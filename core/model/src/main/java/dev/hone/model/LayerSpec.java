@@ -77,11 +77,7 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      * @param sigmoidGate whether the gate of the output is a sigmoid; else SiLU
      */
     public record DeltaRule(int keyHeads, int heads, int keySize, int valueSize, int taps,
-            boolean interleaved, boolean sigmoidGate) implements StateMixer {
-        public DeltaRule(int keyHeads, int heads, int keySize, int valueSize, int taps, boolean interleaved) {
-            this(keyHeads, heads, keySize, valueSize, taps, interleaved, false);
-        }
-    }
+            boolean interleaved, boolean sigmoidGate) implements StateMixer {}
 
     /**
      * Mamba-2 (arXiv 2405.21060).

@@ -14,12 +14,6 @@ import dev.hone.tensor.kernel.AttentionShape;
 public record ModelSpec(Architecture architecture, Size size, Attention attention, FeedForward feedForward, Norm norm,
         Embedding embedding,
         Multipliers multipliers, Dropout dropout, double initialDeviation) {
-    /**
-     * Whether the model supports tensor parallelism over this number of devices. Each device computes a part of the
-     * heads and of the feed-forward columns in every layer.
-     */
-    public boolean splits(int parts) { return parts <= parts(); }
-
     /** The maximum number of devices that can share the heads of every layer. */
     @Internal
     public int parts() {
@@ -219,12 +213,6 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         public boolean rotatesByLength() {
             return ropes.stream().flatMap(Optional::stream).anyMatch(rope -> rope.dependsOnLength(Integer.MAX_VALUE));
         }
-
-        /** Size of a head's value. */
-        public int valueSize() { return latent.map(Latent::value).orElse(headSize); }
-
-        /** Total columns of the query, key and value projections. */
-        public int projected() { return (heads + 2 * keyHeads) * headSize; }
     }
 
     /**
@@ -320,12 +308,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param taskTypes rows of ERNIE's task type table, whose first row is added to every token; 0 = no such table
      */
     public record Embedding(boolean learnedPositions, boolean tiedHead, boolean headBias, int firstPosition,
-            int tokenTypes, int taskTypes) {
-        public Embedding(boolean learnedPositions, boolean tiedHead, boolean headBias, int firstPosition,
-                int tokenTypes) {
-            this(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes, 0);
-        }
-    }
+            int tokenTypes, int taskTypes) {}
 
     /**
      * Constant factors of a model family.

@@ -55,25 +55,6 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
     @Internal
     public TokenBatch { tiles = List.copyOf(tiles); }
 
-    /** A batch that finds its images by their ids. */
-    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-            int given, int before, ImageLayout images, RowMap rowMap) {
-        this(ids, positions, packed, targets, predictors, weights, given, before, images, rowMap, findTiles(packed));
-    }
-
-    /** A batch with a row for each token, all of which may predict a target. */
-    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-            int given, int before, ImageLayout images) {
-        this(ids, positions, packed, targets, predictors, weights, given, before, images, new RowMap(
-                IntStream.range(0, packed.starts()[given]).toArray(), IntStream.range(0, packed.tokens()).toArray()));
-    }
-
-    /** A batch in which images change neither positions nor attention. */
-    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-            int given, int before) {
-        this(ids, positions, packed, targets, predictors, weights, given, before, ImageLayout.NONE);
-    }
-
     /** The same rows with the layout of their images. */
     public TokenBatch with(ImageLayout layout) {
         return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout, rowMap,
@@ -184,11 +165,6 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
     }
 
     /** Replaces the sequences of a batch with others that carry no loss. Pads them if the original batch was padded. */
-    public static TokenBatch widened(Packed wide, TokenBatch given, int vocabulary) {
-        return widened(wide, findTiles(wide), given, vocabulary);
-    }
-
-    /** Like {@link #widened(Packed, TokenBatch, int)}, with given images. */
     @Internal
     public static TokenBatch widened(Packed wide, List<Tile> tiles, TokenBatch given, int vocabulary) {
         return build(wide, given.tokens() % ROUNDING == 0 ? filled(wide) : wide, tiles, given.given(), vocabulary,

@@ -34,12 +34,11 @@ record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sam
         static final BatchKey PLAIN = new BatchKey(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** @param usual the engine's way to draw tokens */
-    static DecodingRules of(GenerationConfig generation, DecodingStrategy usual, Optional<TokenText> text,
+    /** @param decoding the engine's way to draw tokens */
+    static DecodingRules of(GenerationConfig generation, DecodingStrategy decoding, Optional<TokenText> text,
             boolean onDevice,
             Optional<Adapter> adapter, TokenSet suppressed) {
         LogitsProcessor constraint = generation.support().constraint();
-        DecodingStrategy decoding = constraint.decoding().orElse(usual);
         List<Decoder> guides = Stream.of(decoding.draft().map(DecodingStrategy.Draft::model), constraint.guide())
                 .flatMap(Optional::stream).distinct().toList();
         if (guides.size() + constraint.reader().stream().count() > 1) {

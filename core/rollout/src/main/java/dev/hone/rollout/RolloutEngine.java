@@ -197,26 +197,6 @@ public final class RolloutEngine {
         this(builder(model).limits(limits).text(text));
     }
 
-    /** See {@link Builder#ranks}. */
-    public static RolloutEngine joint(Decoder whole, TokenText text, Collective ranks) {
-        return builder(whole).text(text).ranks(ranks).build();
-    }
-
-    /** See {@link Builder#ranks}. */
-    public static RolloutEngine joint(Decoder whole, EngineLimits limits, Optional<TokenText> text, Collective ranks) {
-        return builder(whole).limits(limits).text(text).ranks(ranks).build();
-    }
-
-    /** See {@link Builder#remote}. */
-    public static RolloutEngine remote(Decoder model, TokenText text, RemoteSampler sampler) {
-        return builder(model).text(text).remote(sampler).build();
-    }
-
-    /** See {@link Builder#int8}. */
-    public static RolloutEngine int8(Decoder model, EngineLimits limits, Optional<TokenText> text) {
-        return builder(model).limits(limits).text(text).int8(true).build();
-    }
-
     /** Accepts a wrapper of a configuration. */
     public List<Rollout> generate(List<PromptTokens> prompts, Supplier<GenerationConfig> generation) {
         return generate(prompts, generation.get());

@@ -57,7 +57,7 @@ class JointEngineTest {
             List<String> expected = answers(new RolloutEngine(model, LIMITS, Optional.empty()));
             List<List<String>> found = RankThreads.run(2, ranks -> {
                 try (Decoder whole = SmallModel.make(3)) {
-                    RolloutEngine engine = RolloutEngine.joint(whole, LIMITS, Optional.empty(), ranks);
+                    RolloutEngine engine = RolloutEngine.builder(whole).limits(LIMITS).ranks(ranks).build();
                     if (ranks.isFirst()) { return answers(engine); }
                     assertThatThrownBy(() -> engine.submit(requests().getFirst(), TokenListener.NONE))
                             .hasMessageContaining("rank 1");

@@ -69,7 +69,7 @@ class PrepackedBatchTest {
     private static List<Rollout> answers(Decoder model, int slots, boolean rounded) {
         EngineLimits limits = new EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE);
         RolloutEngine engine = rounded
-                ? RolloutEngine.int8(model, limits, Optional.empty())
+                ? RolloutEngine.builder(model).limits(limits).int8(true).build()
                 : new RolloutEngine(model, limits, Optional.empty());
         return engine.generate(SmallModel.prompts(9),
                 new GenerationConfig(6, 2, Sampling.of(0.7, 1), StoppingCriteria.NEVER));

@@ -27,7 +27,7 @@ class RemoteRunTest {
     void close() { model.close(); }
 
     private RolloutEngine engine(RemoteSampler sampler) {
-        return RolloutEngine.remote(model, ids -> new String(ids, 0, ids.length), sampler);
+        return RolloutEngine.builder(model).text(ids -> new String(ids, 0, ids.length)).remote(sampler).build();
     }
 
     private static GenerationConfig until(String... strings) {

@@ -9,7 +9,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.sampling.AllowedTokens;
-import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.SpeculativeDecoding;
@@ -27,9 +26,9 @@ class SpeculationTest {
     private static final int[] PROMPT = {3, 1, 4, 1, 5};
     private static final List<PromptTokens> ONE = PromptTokens.of(List.of(PROMPT));
 
-    private static GenerationConfig drafted(GenerationConfig plain, Decoder policy, Decoder draft, int tokens) {
-        AllowedTokens allowed = plain.support();
-        return plain.with(allowed.withConstraint(new DraftModel(policy, draft, tokens, allowed.constraint())));
+    private static RolloutEngine drafting(Decoder policy, int slots, SpeculativeDecoding decoding) {
+        return RolloutEngine.builder(policy).decoding(decoding)
+                .limits(new RolloutEngine.EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE)).build();
     }
 
     private static List<String> texts(List<Rollout> rollouts) {
@@ -97,15 +96,15 @@ class SpeculationTest {
     @Test
     void completionsHaveTheDistributionOfThePolicyAndNotThatOfTheDraft() {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
-            GenerationConfig config = drafted(
-                    new GenerationConfig(4, 1000, Sampling.of(1.5, 7).withTopK(3), StoppingCriteria.NEVER), policy,
-                    draft, 2);
-            List<Rollout> rollouts = SmallModel.engine(policy, 1).generate(ONE, config);
+            GenerationConfig config = new GenerationConfig(4, 1000, Sampling.of(1.5, 7).withTopK(3),
+                    StoppingCriteria.NEVER);
+            SpeculativeDecoding decoding = new SpeculativeDecoding(policy, draft, 2);
+            List<Rollout> rollouts = drafting(policy, 1, decoding).generate(ONE, config);
             Map<String, Double> exact = exact(policy, 4, 1.5, 3);
             assertThat(texts(rollouts)).isSubsetOf(exact.keySet());
             assertThat(deviation(texts(rollouts), exact)).as("p above 0.001").isLessThan(3.09);
             assertThat(deviation(texts(rollouts), exact(draft, 4, 1.5, 3))).as("the test's power").isGreaterThan(10);
-            assertThat(((DraftModel) config.support().constraint()).acceptance().orElseThrow()).isBetween(0.2, 0.9);
+            assertThat(decoding.acceptance().orElseThrow()).isBetween(0.2, 0.9);
             for (Rollout rollout : rollouts.subList(0, 20)) {
                 double sum = IntStream.range(0, 4).mapToDouble(i -> rollout.logProbs()[i]).sum();
                 assertThat(sum).isCloseTo(Math.log(exact.get(Arrays.toString(rollout.completionIds()))), within(1e-3));
@@ -117,7 +116,8 @@ class SpeculationTest {
     void withoutFiltersTheDistributionIsExactToo() {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
             GenerationConfig config = new GenerationConfig(2, 2000, Sampling.of(2, 3), StoppingCriteria.NEVER);
-            List<String> drawn = texts(SmallModel.engine(policy, 64).generate(ONE, drafted(config, policy, draft, 2)));
+            List<String> drawn = texts(
+                    drafting(policy, 64, new SpeculativeDecoding(policy, draft, 2)).generate(ONE, config));
             assertThat(deviation(drawn, exact(policy, 2, 2, SmallModel.VOCABULARY))).isLessThan(3.09);
         }
     }
@@ -128,7 +128,7 @@ class SpeculationTest {
             GenerationConfig plain = new GenerationConfig(90, 1, Sampling.GREEDY.withRepetitionPenalty(1.3),
                     StoppingCriteria.at(2)).with(AllowedTokens.WHOLE.withMinNewTokens(70));
             List<PromptTokens> prompts = SmallModel.prompts(3);
-            assertThat(texts(SmallModel.engine(policy, 1).generate(prompts, drafted(plain, policy, draft, 5))))
+            assertThat(texts(drafting(policy, 1, new SpeculativeDecoding(policy, draft, 5)).generate(prompts, plain)))
                     .isEqualTo(texts(SmallModel.engine(policy, 1).generate(prompts, plain)));
         }
     }
@@ -141,9 +141,10 @@ class SpeculationTest {
                     StoppingCriteria.at(2));
             List<PromptTokens> prompts = SmallModel.prompts(3);
             List<String> together = texts(
-                    SmallModel.engine(policy, 8).generate(prompts, drafted(plain, policy, draft, 3)));
+                    drafting(policy, 8, new SpeculativeDecoding(policy, draft, 3)).generate(prompts, plain));
             for (int tokens : List.of(1, 6)) {
-                assertThat(texts(SmallModel.engine(policy, 1).generate(prompts, drafted(plain, policy, draft, tokens))))
+                assertThat(texts(
+                        drafting(policy, 1, new SpeculativeDecoding(policy, draft, tokens)).generate(prompts, plain)))
                         .isEqualTo(together);
             }
         }
@@ -158,7 +159,7 @@ class SpeculationTest {
                         1, DType.FLOAT32, Device.CPU)) {
             GenerationConfig plain = new GenerationConfig(12, 1, Sampling.GREEDY, StoppingCriteria.NEVER);
             List<PromptTokens> prompts = SmallModel.prompts(4);
-            assertThat(texts(SmallModel.engine(policy, 1).generate(prompts, drafted(plain, policy, draft, 3))))
+            assertThat(texts(drafting(policy, 1, new SpeculativeDecoding(policy, draft, 3)).generate(prompts, plain)))
                     .isEqualTo(texts(SmallModel.engine(policy, 1).generate(prompts, plain)));
         }
     }
@@ -166,7 +167,7 @@ class SpeculationTest {
     @Test
     void aRecurrentModelIsRefused() {
         try (Decoder policy = Decoder.load(Golden.path("models", "rwkv7"), DType.FLOAT32, Device.CPU)) {
-            assertThatThrownBy(() -> new DraftModel(policy, policy, 2, LogitsProcessor.NONE))
+            assertThatThrownBy(() -> new SpeculativeDecoding(policy, policy, 2))
                     .isInstanceOf(ModelException.class).hasMessageContainingAll("rwkv7", "recurrent layers");
         }
     }
@@ -178,7 +179,8 @@ class SpeculationTest {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
             SpeculativeDecoding decoding = new SpeculativeDecoding(policy, draft, 3);
             assertThat(texts(RolloutEngine.builder(policy).decoding(decoding).build().generate(ONE, plain)))
-                    .isEqualTo(texts(new RolloutEngine(policy).generate(ONE, drafted(plain, policy, draft, 3))));
+                    .isEqualTo(
+                            texts(drafting(policy, 1, new SpeculativeDecoding(policy, draft, 3)).generate(ONE, plain)));
             assertThat(decoding.acceptance().orElseThrow()).isPositive();
         }
     }

@@ -112,17 +112,6 @@ public final class Native {
         private Flash() {}
     }
 
-    /** {@link #flashAttention(Tensor, Tensor, Tensor, Lengths, Lengths, int, double)} of scaled queries. */
-    public static Tensor flashAttention(Tensor query, Tensor key, Tensor value, Lengths queries, Lengths keys,
-            int window) {
-        return flashAttention(query, key, value, queries, keys, window, 1);
-    }
-
-    /** {@link #maskedAttention(Tensor, Tensor, Tensor, Tensor, double)} of scaled queries. */
-    public static Tensor maskedAttention(Tensor query, Tensor key, Tensor value, Tensor mask) {
-        return maskedAttention(query, key, value, mask, 1);
-    }
-
     /**
      * softmax(scale·q kᵀ + mask) v with libtorch's fastest implementation for the device. Most implementations never
      * store all attention weights at once.

@@ -57,12 +57,6 @@ public final class Scope implements AutoCloseable {
         }
     }
 
-    /** Moves a tensor from its current scope to this one. */
-    public Tensor own(Tensor tensor) {
-        owned.add(release(tensor));
-        return tensor;
-    }
-
     /** Removes a tensor from its scope. The caller owns it and must close it. */
     public static Tensor release(Tensor tensor) {
         for (Scope scope = INNERMOST.get(); scope != null; scope = scope.outer) {

@@ -101,12 +101,6 @@ public final class Tensors {
         return Scope.tidy(() -> indices(values).to(device));
     }
 
-    public static Tensor ofBooleans(boolean[] values, long... shape) {
-        byte[] bytes = new byte[values.length];
-        for (int i = 0; i < bytes.length; i++) { bytes[i] = values[i] ? (byte) 1 : 0; }
-        return filled(DType.BOOL, values.length, shape, MemorySegment.ofArray(bytes));
-    }
-
     /** Copies little-endian bytes into a new tensor. */
     public static Tensor copyOf(MemorySegment bytes, DType dtype, long... shape) {
         return filled(dtype, bytes.byteSize() / dtype.bytes(), shape, bytes);

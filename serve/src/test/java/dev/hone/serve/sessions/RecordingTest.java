@@ -22,7 +22,7 @@ class RecordingTest {
         Rollout turn = new Rollout(0, 0, prompt, reply, logProbs, logProbs, List.of(), StopReason.END_TOKEN,
                 Optional.empty());
         return new Recording.Call("{}", ChatRequest.of("Hi"), 0,
-                new Reply("Yes", "", List.of(), Reply.End.STOP, turn, List.of()), trained);
+                new Reply("Yes", "", List.of(), Reply.End.STOP, turn, List.of(), false), trained);
     }
 
     private List<String> rows() {
@@ -60,7 +60,7 @@ class RecordingTest {
     void findsTheCallThatAConversationContinues() {
         Rollout turn = call(new int[]{1}, new int[]{2}, true).turn();
         Reply reply = new Reply("I add.", "", List.of(new ToolCall("add", Map.of("a", 1, "b", 2.5))),
-                Reply.End.TOOL_CALLS, turn, List.of());
+                Reply.End.TOOL_CALLS, turn, List.of(), false);
         ChatRequest first = ChatRequest.of("Hi");
         recording.add(new Recording.Call("{}", first, 0, reply, true));
         Map<String, Object> call = Map.of("id", "x", "type", "function", "function",

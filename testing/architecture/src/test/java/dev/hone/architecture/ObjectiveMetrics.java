@@ -71,7 +71,7 @@ final class ObjectiveMetrics {
             case "RolloutInputs" -> new RolloutInputs(completions(), fours(-1), fours(1), fours(1),
                     Optional.of(fours(2)), List.of(new RolloutInputs.Critic(fours(0), fours(0), fours(1))), TOTALS,
                     4, List.of(2),
-                    Optional.of(new RolloutInputs.Taught(fours(-1), fours(1))));
+                    Optional.of(new RolloutInputs.Taught(fours(-1), fours(1), Optional.empty())));
             case "XpoInputs" -> new XpoInputs(new PairInputs(completions(), completions(), Optional.empty(),
                     Optional.empty(), TOTALS), numbers(1, 0));
             case "IlqlInputs" ->

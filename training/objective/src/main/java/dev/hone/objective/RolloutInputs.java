@@ -75,9 +75,6 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
      * @param distances [P] divergence between policy and teacher if whole distributions are compared; with gradient
      */
     public record Taught(Tensor logProbs, Tensor known, Optional<Tensor> distances) {
-        /** For sampled tokens only. */
-        public Taught(Tensor logProbs, Tensor known) { this(logProbs, known, Optional.empty()); }
-
         public Taught {
             LossInputs.requireLength(known.count(), "teacher and known", logProbs, known);
             distances.ifPresent(all -> LossInputs.requireLength(known.count(), "distances", all));

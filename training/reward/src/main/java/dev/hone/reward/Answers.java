@@ -1,7 +1,6 @@
 package dev.hone.reward;
 
 import module java.base;
-import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FinalAnswer;
 
 /** Finds the marked answer in a text, and the number in it. */
@@ -10,9 +9,6 @@ public final class Answers {
 
     /** The marked answer, see {@link FinalAnswer#marked}. */
     public static Optional<String> marked(String text) { return FinalAnswer.marked(text); }
-
-    /** The first number of the marked answer, otherwise the last number of the text. */
-    public static Optional<BigDecimal> number(String text) { return AnswerGrader.number(text); }
 
     /** The text between the last pair of tags with a name; the whole text for an empty name. */
     public static Optional<String> tagged(String text, String tag) {

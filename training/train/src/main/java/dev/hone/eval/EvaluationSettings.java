@@ -44,15 +44,6 @@ public record EvaluationSettings(
         @Setting(doc = "File with a JSON schema that constrains the answers. A schema that only lists strings gives"
                 + " them without quotes.")
         Optional<Path> answerSchema) {
-    /** Settings without a schema. */
-    public EvaluationSettings(List<SetMetrics> metrics, List<String> pluginMetrics, boolean diversity,
-            String answerField,
-            String groupBy, Optional<Path> costModel, List<String> cost, List<String> decodings, Optional<Path> earlier,
-            List<String> trainData, Map<String, String> minScore, boolean failIfWorse) {
-        this(metrics, pluginMetrics, diversity, answerField, groupBy, costModel, cost, decodings, earlier, trainData,
-                minScore, failIfWorse, Optional.empty());
-    }
-
     public EvaluationSettings {
         metrics = List.copyOf(metrics);
         cost = List.copyOf(cost);

@@ -303,9 +303,6 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     /** Number of virtual tokens before every sequence; 0 for LoRA. */
     public int virtualTokens() { return spec().virtualTokens(); }
 
-    /** Maximum number of additional values per token that the adapter stores for the backward pass. */
-    public long activations() { return activations(true); }
-
     /** @param drops whether dropout is active */
     public long activations(boolean drops) {
         return parts.stream().mapToLong(part -> part instanceof LoraLinear lora ? lora.activations(drops) : 0)

@@ -102,7 +102,7 @@ interface LayerStack extends AutoCloseable {
     /** As {@link Backbone#splitLimit}. */
     String splitLimit();
 
-    /** This rank's part of every layer. {@link ModelSpec#splits} must allow the split. */
+    /** This rank's part of every layer. The sizes of the model must allow the split. */
     default LayerStack part(TensorParallel split) { return this; }
 
     /**

@@ -70,7 +70,7 @@ record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, Res
                 making.back()).mlp(making.names().layer().inner(), making.index(), layer.width());
     }
 
-    /** This rank's part of the layer. {@link ModelSpec#splits} must allow the split. */
+    /** This rank's part of the layer. The sizes of the model must allow the split. */
     ResidualLayer part(TensorParallel split) {
         return new ResidualLayer(index, spec, nGrams, mixerNorms, mixer.map(whole -> whole.part(split)),
                 feedForwardNorms,

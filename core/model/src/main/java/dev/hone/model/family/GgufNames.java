@@ -1,7 +1,6 @@
 package dev.hone.model.family;
 
 import module java.base;
-import dev.hone.model.DefaultConfigs;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.HubConfig;
 
@@ -145,22 +144,5 @@ public final class GgufNames {
         String layer = number.find() ? number.group() : "";
         return Optional.ofNullable(names.get(number.replaceAll(INDEX)))
                 .map(found -> PLACE.matcher(found).replaceFirst(layer));
-    }
-
-    /** Serves the deprecated methods of {@link GgufArchitecture}, which use the names of stacked experts. */
-    public static final class OfArchitecture implements GgufArchitecture.Names {
-        private static GgufNames names(String family) {
-            return new GgufNames(HubConfig.of(DefaultConfigs.of(family).put("model_type", family)
-                    .put("enable_moe_block", true), family));
-        }
-
-        @Override public Optional<String> inFolder(String family, String name) {
-            if (isConfiguration(name)) { return Optional.empty(); }
-            return Optional.of(names(family).inModel(name, 0).replaceFirst("(\\.experts)\\.0(.+)\\.weight", "$1$2"));
-        }
-
-        @Override public Optional<String> inFile(String family, String name) {
-            return names(family).inFile(name.replaceFirst("(\\.experts)(\\.\\w+)$", "$1.0$2.weight"));
-        }
     }
 }

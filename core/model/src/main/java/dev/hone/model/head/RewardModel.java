@@ -10,7 +10,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
-import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
@@ -136,14 +135,6 @@ public final class RewardModel implements Model {
     public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device,
             Quantisation quantisation) {
         return new ScorerLoader(folder, dtype, device, quantisation).start(options, Optional.empty());
-    }
-
-    /**
-     * Like {@link #start(Path, HeadOptions, DType, Device)}, but shares the frozen weights of a language model from the
-     * same folder instead of reading them again. The language model still owns them and must be closed last.
-     */
-    public static RewardModel sharing(Path folder, HeadOptions options, Decoder other) {
-        return new ScorerLoader(folder, other).start(options, Optional.empty());
     }
 
     /** Creates a model with random weights. */

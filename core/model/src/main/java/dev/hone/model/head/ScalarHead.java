@@ -25,8 +25,6 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, L
     /** Scales inputs of size 1 into the range in which an activation is almost linear. */
     private static final double PASSED = 0.25;
 
-    public ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) { this(plan, dense, output, List.of()); }
-
     static ScalarHead make(HeadPlan plan, long width, int labels, ParameterSource source, double deviation) {
         ParameterSource.Start start = ParameterSource.Start.normal(deviation);
         long inner = plan.inner(width);

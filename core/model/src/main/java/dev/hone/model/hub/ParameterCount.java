@@ -26,7 +26,7 @@ import dev.hone.tensor.autograd.Parameter;
  * @param head parameters of a separate language-model head; 0 if it shares the embedding's table or does not exist
  * @param positions maximum sequence length; 0 if the configuration does not contain it
  * @param cachedPerToken number of key and value elements per token in all layers
- * @param parts maximum number of devices for {@linkplain dev.hone.model.ModelSpec#splits tensor parallelism}
+ * @param parts maximum number of devices for tensor parallelism
  * @param above parameters of each layer from bottom to top, followed by the final norm with a separate head
  * @param codes the part of the layers' matrices that the folder holds quantised
  */
@@ -38,12 +38,6 @@ public record ParameterCount(long tables, long head, List<Projection> projection
     public ParameterCount {
         projections = List.copyOf(projections);
         above = List.copyOf(above);
-    }
-
-    /** The counts of a model with dense weights. */
-    public ParameterCount(long tables, long head, List<Projection> projections, long rest, TokenCost load,
-            int vocabulary, int positions, long cachedPerToken, int parts, List<Long> above) {
-        this(tables, head, projections, rest, load, vocabulary, positions, cachedPerToken, parts, above, Codes.NONE);
     }
 
     /** Quantised parameters, and the bytes that each takes in memory. */

@@ -17,11 +17,6 @@ import dev.hone.text.Message;
  */
 public record Reply(String text, String reasoning, List<ToolCall> calls, End end, Rollout rollout, List<Token> tokens,
         boolean malformed) {
-    /** A reply without malformed calls. */
-    public Reply(String text, String reasoning, List<ToolCall> calls, End end, Rollout rollout, List<Token> tokens) {
-        this(text, reasoning, calls, end, rollout, tokens, false);
-    }
-
     /** The reply as a turn of a conversation. Its calls have no ids, and a malformed reply has no text. */
     public Message toMessage() {
         return Message.assistant(malformed ? "" : text).withReasoning(reasoning)

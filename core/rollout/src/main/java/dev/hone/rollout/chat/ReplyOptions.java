@@ -78,9 +78,4 @@ public record ReplyOptions(Optional<Integer> maxTokens, Optional<Double> tempera
         return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, List.of(texts),
                 stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
-
-    public ReplyOptions withAdapter(String name) {
-        return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens,
-                ignoreEnd, minTokens, samples, reported, Optional.of(name), penalties, format);
-    }
 }

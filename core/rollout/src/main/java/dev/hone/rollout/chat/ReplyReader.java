@@ -7,11 +7,9 @@ import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.constraint.ToolCall;
-import dev.hone.rollout.constraint.ToolCallReader;
 import dev.hone.text.template.ReplyParser;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.StreamDecoder;
-import dev.hone.text.tokenizer.Tokenizer;
 
 /** Passes the tokens of a reply to a {@link ReplyParser} during its generation. */
 public final class ReplyReader {
@@ -39,21 +37,6 @@ public final class ReplyReader {
         this.parser = form.decoder.format().parser(form.prompt, form.stops);
         this.begun = form.begun;
         for (int id : form.decoder.tokenizer().encode(begun)) { form.decoder.mark(id).ifPresent(parser::hide); }
-    }
-
-    /**
-     * Reads a complete reply of a model whose chat template is unknown. Otherwise, use {@link
-     * dev.hone.rollout.ModelText#replies}.
-     *
-     * @param turn whose prompt is the whole conversation before the reply
-     * @param tools reads tool calls
-     */
-    public static Reply read(Tokenizer tokenizer, Rollout turn, StoppingCriteria stop, ToolCallReader tools) {
-        ReplyDecoder decoder = new ReplyDecoder(tokenizer, tools.format());
-        ReplyReader reader = new ReplyReader(
-                new Form(decoder, stop.tokens(), stop.strings(), decoder.promptEnd(turn.promptIds()), ""));
-        for (int id : turn.completionIds()) { reader.parse(reader.text(id)); }
-        return reader.finish(turn).getValue();
     }
 
     ReplyParser.Delta add(Token token) {

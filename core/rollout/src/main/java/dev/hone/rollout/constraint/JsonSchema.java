@@ -15,9 +15,6 @@ import tools.jackson.databind.node.ObjectNode;
  * @see <a href="https://json-schema.org/draft/2020-12">JSON Schema 2020-12</a>
  */
 public final class JsonSchema {
-    /** Any JSON object. */
-    public static final Grammar OBJECT = JsonGrammar.OBJECT;
-
     /** The keyword that lets the optional properties of an object appear at any place. */
     static final String ANY_ORDER = "x-any-order";
 

@@ -59,9 +59,6 @@ public interface LogitsProcessor {
      */
     default Optional<UnaryOperator<Tensor>> reader() { return Optional.empty(); }
 
-    /** Replaces the engine's way to draw tokens for the requests with this constraint. */
-    default Optional<DecodingStrategy> decoding() { return Optional.empty(); }
-
     /**
      * An unfinished completion.
      *

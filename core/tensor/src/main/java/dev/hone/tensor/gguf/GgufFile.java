@@ -363,10 +363,7 @@ public final class GgufFile implements AutoCloseable {
 
     public Collection<Entry> tensors() { return Collections.unmodifiableCollection(tensors.values()); }
 
-    /** The raw blocks of a matrix, uint8 [rows, bytes of a row], in the open scope. */
-    public Tensor blocks(String name) { return blocks(entry(name)); }
-
-    /** As {@link #blocks(String)}, also for {@linkplain Entry#select a part} of a tensor. */
+    /** The raw blocks of a matrix or {@linkplain Entry#select its part}, uint8 [rows, bytes of a row], in the open scope. */
     public Tensor blocks(Entry entry) {
         MemorySegment from = data(entry);
         Tensor blocks = Tensors.copyOf(from, DType.UINT8, entry.shape()[0], entry.bytes() / entry.shape()[0]);

@@ -36,9 +36,9 @@ class FusedCrossEntropyTest {
     }
 
     private static Tensor outside(int width) {
-        boolean[] outside = new boolean[ROWS * width];
-        for (int i = 0; i < outside.length; i++) { outside[i] = !counts(i / width, i % width); }
-        return Tensors.ofBooleans(outside, ROWS, width);
+        float[] outside = new float[ROWS * width];
+        for (int i = 0; i < outside.length; i++) { outside[i] = counts(i / width, i % width) ? 0 : 1; }
+        return Tensors.of(outside, ROWS, width).to(DType.BOOL);
     }
 
     private static Tensor scores(int width) {

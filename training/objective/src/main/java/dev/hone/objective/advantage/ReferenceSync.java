@@ -23,8 +23,4 @@ public record ReferenceSync(
                 + " average (weight_averaging ema or bema) instead of its current weights. With ref_model_mixup_alpha"
                 + " 1, it becomes this average.")
         boolean refModelFromAverage) {
-    /** Updates from the current weights. */
-    public ReferenceSync(boolean syncRefModel, double refModelMixupAlpha, int refModelSyncSteps) {
-        this(syncRefModel, refModelMixupAlpha, refModelSyncSteps, false);
-    }
 }

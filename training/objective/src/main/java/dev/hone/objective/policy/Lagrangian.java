@@ -94,17 +94,6 @@ public record Lagrangian(
             return new Multiplier(settings, Math.min(next, Math.log(settings.lambdaMax)), steps + 1, newest);
         }
 
-        /**
-         * Advantages that combine rewards and costs (arXiv 2310.12773, eq. 32). Each has its own critic. λ weights them
-         * in their original units; whitening, if enabled, comes last, because it would otherwise cancel λ.
-         *
-         * @param rewards with the values of the reward critic
-         * @param costs with the values of the cost critic
-         */
-        public Estimates estimate(Gae gae, Experience rewards, Experience costs) {
-            return estimate(gae, rewards, costs, 1);
-        }
-
         /** @param scale converts the advantages of the costs to the unit of the rewards */
         @Internal
         public Estimates estimate(Gae gae, Experience rewards, Experience costs, double scale) {

@@ -218,17 +218,6 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         return List.of();
     }
 
-    /** Whether there is more than a single letter, which may be a word. */
-    private static boolean isCalculated(Answer answer) {
-        return switch (answer) {
-            case Answer.Value(Term term) -> !(term instanceof Term.Variable);
-            case Answer.Relation ignored -> true;
-            case Parts(String ignored, List<Answer> parts) -> parts.stream().anyMatch(AnswerGrader::isCalculated);
-            case Words ignored -> false;
-            case Unknown ignored -> false;
-        };
-    }
-
     private static List<Commas> commaReadings(String text) {
         return COMMA.matcher(text).find() ? List.of(Commas.values()) : List.of(Commas.GROUP);
     }

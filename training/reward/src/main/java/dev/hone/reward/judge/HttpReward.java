@@ -161,12 +161,6 @@ public final class HttpReward implements BatchReward, AutoCloseable {
 
         public Settings { HttpService.require(new Checks(), "url", url, !tokenEnv.isEmpty()).done(); }
 
-        /** A service that scores by rules. */
-        public Settings(String url, Style style, double timeout, int retries, double backoff, int batchSize,
-                int concurrency, String tokenEnv, int maxResponseBytes) {
-            this(url, style, timeout, retries, backoff, batchSize, concurrency, tokenEnv, maxResponseBytes, false);
-        }
-
         /** @throws dev.hone.config.ConfigException if the environment variable is not set */
         @Override
         public RewardFunction open() { return new HttpReward(this, HttpService.token("token_env", tokenEnv)); }

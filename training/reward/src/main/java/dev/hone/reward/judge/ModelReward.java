@@ -10,7 +10,6 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Log;
 import dev.hone.decision.ReasoningFilter;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
@@ -23,7 +22,6 @@ import dev.hone.model.head.ScoreNormaliser;
 import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
-import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.References;
@@ -343,25 +341,6 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     .done();
         }
 
-        /** With the model's own input. */
-        public Settings(Path path, Optional<Output> output, String label, String labelFact, boolean withPrompt,
-                Steps steps, boolean normalise, String relativeTo, Optional<Double> clip, double scale,
-                String chatTemplate, Map<String, String> chatTemplateKwargs, int maxLength, int microbatchTokens,
-                ComputeDType dtype, String device, WeightFormat quantisation) {
-            this(path, output, label, labelFact, withPrompt, steps, normalise, relativeTo, clip, scale, chatTemplate,
-                    chatTemplateKwargs, maxLength, microbatchTokens, dtype, device, quantisation, Map.of());
-        }
-
-        /** For the weights as they are stored. */
-        public Settings(Path path, Optional<Output> output, String label, String labelFact, boolean withPrompt,
-                Steps steps,
-                boolean normalise, String relativeTo, Optional<Double> clip, double scale, String chatTemplate,
-                Map<String, String> chatTemplateKwargs, int maxLength, int microbatchTokens, ComputeDType dtype,
-                String device) {
-            this(path, output, label, labelFact, withPrompt, steps, normalise, relativeTo, clip, scale, chatTemplate,
-                    chatTemplateKwargs, maxLength, microbatchTokens, dtype, device, WeightFormat.AUTO);
-        }
-
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
         @Override public ModelReward open() { return open(place(), dtype); }
 
@@ -392,17 +371,6 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return quantisation == WeightFormat.AUTO && place(policy).equals(policy.model().device())
                     && (dtype == ComputeDType.AUTO || dtype.on(place(policy)) == policy.model().dtype())
                     && policy.carries(path);
-        }
-
-        /**
-         * Returns the memory for the model's weights in addition to the policy's. An adapter's small weights are not
-         * counted; the result is 0 if the folder does not exist.
-         */
-        public long bytes(Models.Resident policy) {
-            return !Files.isDirectory(path) || shares(policy)
-                    ? 0
-                    : ParameterCount.of(HubConfig.read(AdapterFolder.weights(path))).parameters()
-                            * DTypeChoice.type(type(policy), path, place(policy)).bytes();
         }
 
         private ModelReward opened(Supplier<RewardModel> weights) {

@@ -136,24 +136,6 @@ public final class BertScore implements BatchReward, AutoCloseable {
 
     /** The similarity of each answer to its references; 0 for a row without references. */
     public List<Similarity> similarities(List<String> answers, List<List<String>> references) {
-        return similarities(answers, references, Map.of(), 1);
-    }
-
-    /**
-     * Like {@link #similarities}, but weights tokens by their rarity: ln((N + 1) / (n + 1)) for a token in n of the N
-     * references.
-     */
-    public List<Similarity> weighted(List<String> answers, List<List<String>> references) {
-        Map<Integer, Integer> texts = new HashMap<>();
-        List<String> all = references.stream().flatMap(List::stream).toList();
-        all.forEach(text -> Arrays.stream(ids(text)).distinct().forEach(id -> texts.merge(id, 1, Integer::sum)));
-        Map<Integer, Double> weights = new HashMap<>();
-        texts.forEach((id, count) -> weights.put(id, Math.log((all.size() + 1.0) / (count + 1.0))));
-        return similarities(answers, references, weights, Math.log(all.size() + 1.0));
-    }
-
-    private List<Similarity> similarities(List<String> answers, List<List<String>> references,
-            Map<Integer, Double> weights, double otherwise) {
         List<Similarity> found = new ArrayList<>();
         List<int[]> rows = new ArrayList<>();
         for (int from = 0, to = 0; to < answers.size(); from = to) {
@@ -166,7 +148,7 @@ public final class BertScore implements BatchReward, AutoCloseable {
                 tokens += rows.subList(before, rows.size()).stream().mapToInt(row -> row.length).sum();
                 to++;
             }
-            found.addAll(compared(rows, references.subList(from, to), weights, otherwise));
+            found.addAll(compared(rows, references.subList(from, to)));
         }
         return List.copyOf(found);
     }
@@ -182,8 +164,7 @@ public final class BertScore implements BatchReward, AutoCloseable {
     }
 
     /** @param rows each answer, followed by its references */
-    private List<Similarity> compared(List<int[]> rows, List<List<String>> references, Map<Integer, Double> weights,
-            double otherwise) {
+    private List<Similarity> compared(List<int[]> rows, List<List<String>> references) {
         int[] starts = new int[rows.size() + 1];
         for (int i = 0; i < rows.size(); i++) { starts[i + 1] = starts[i] + rows.get(i).length; }
         int[] ids = rows.stream().flatMapToInt(Arrays::stream).toArray();
@@ -198,7 +179,7 @@ public final class BertScore implements BatchReward, AutoCloseable {
             for (List<String> each : references) {
                 Similarity best = Similarity.NONE;
                 for (int i = 1; i <= each.size(); i++) {
-                    Similarity next = similarity(unit, rows, starts, new int[]{row, row + i}, weights, otherwise);
+                    Similarity next = similarity(unit, rows, starts, new int[]{row, row + i});
                     best = i == 1 ? next : best.best(next);
                 }
                 found.add(best.rescaled(settings.baseline()));
@@ -208,31 +189,23 @@ public final class BertScore implements BatchReward, AutoCloseable {
         }
     }
 
-    private static Similarity similarity(Tensor unit, List<int[]> rows, int[] starts, int[] pair,
-            Map<Integer, Double> weights, double otherwise) {
+    private static Similarity similarity(Tensor unit, List<int[]> rows, int[] starts, int[] pair) {
         int[] answer = rows.get(pair[0]);
         int[] reference = rows.get(pair[1]);
         if (answer.length <= 2 || reference.length <= 2) { return Similarity.NONE; }
         try (Scope scope = Scope.open()) {
             Tensor cosines = unit.narrow(0, starts[pair[0]], answer.length)
                     .matmul(unit.narrow(0, starts[pair[1]], reference.length).t());
-            double precision = mean(cosines.max(1, false).toDoubles(), answer, weights, otherwise);
-            double recall = mean(cosines.max(0, false).toDoubles(), reference, weights, otherwise);
+            double precision = mean(cosines.max(1, false).toDoubles());
+            double recall = mean(cosines.max(0, false).toDoubles());
             double sum = precision + recall;
             return new Similarity(precision, recall, sum == 0 ? 0 : 2 * precision * recall / sum);
         }
     }
 
     /** Averages the similarities without the first and the last token, which are special tokens. */
-    private static double mean(double[] best, int[] ids, Map<Integer, Double> weights, double otherwise) {
-        double sum = 0;
-        double all = 0;
-        for (int i = 1; i < ids.length - 1; i++) {
-            double weight = weights.getOrDefault(ids[i], otherwise);
-            sum += weight * best[i];
-            all += weight;
-        }
-        return all == 0 ? 0 : sum / all;
+    private static double mean(double[] best) {
+        return Arrays.stream(best, 1, best.length - 1).average().orElse(0);
     }
 
     @Override public Calling calling() { return Calling.HERE; }

@@ -233,9 +233,7 @@ class ModelRewardTest {
             ModelReward.Settings settings = (ModelReward.Settings) RewardRules
                     .parse(List.of("model(path='" + model + "', dtype=auto, device=cpu)")).getFirst().settings();
             Models.Resident resident = new Models.Resident(policy, base);
-            assertThat(settings.bytes(resident)).as("a policy that trains whole").isPositive();
             Adapter trained = Adapter.fresh(policy, LoraSpec.allLinear(2, 2), base.toString(), 2);
-            assertThat(settings.bytes(resident)).isZero();
             try (ModelReward reward = settings.open(resident)) {
                 Decoder judge = (Decoder) reward.model().backbone();
                 assertThat(judge.borrowed()).containsAll(judge.parameters()).isNotEmpty();

@@ -57,14 +57,13 @@ class BertScoreTest {
             int[] ids = expected.get("first_hypothesis_ids").ints();
             assertThat(metric.ids(answers.getFirst())).containsExactly(ids);
             near(metric.similarities(answers, references), expected.get("plain"));
-            near(metric.weighted(answers, references), expected.get("idf"));
         }
         List<Double> baseline = expected.get("baseline").valueStream().map(UsedJson::doubleValue).toList();
         try (BertScore metric = settings(model.orElseThrow(), baseline).open()) {
             near(metric.similarities(answers, references), expected.get("rescaled"));
         }
-        expected.requireUsed(Map.of("\\.models\\..*\\.(layer|without_prefix_space\\..*)",
-                "the default layer; values that a fault of the package gives with transformers 5"));
+        expected.requireUsed(Map.of("\\.models\\..*\\.(layer|idf\\..*|without_prefix_space\\..*)",
+                "the default layer; weights by rarity, which Hone lacks; values that a fault of the package gives with transformers 5"));
     }
 
     private static void near(List<BertScore.Similarity> found, UsedJson expected) {

@@ -53,18 +53,7 @@ public final class Benchmark {
      * @param files the perplexities of each file with texts; empty if there is only one
      */
     public record Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups,
-            Map<String, List<ScoreSummary>> files) {
-        /** A result without perplexities of files. */
-        public Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups) {
-            this(suite, scores, groups, Map.of());
-        }
-
-        /** Returns a score by its name. */
-        public ScoreSummary score(String name) {
-            return scores.stream().filter(score -> score.name().equals(name)).findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no score " + name + " of " + suite.key()));
-        }
-    }
+            Map<String, List<ScoreSummary>> files) {}
 
     /**
      * The scores of a model: scores of each question by name, and counts for metrics of the whole set.

@@ -15,23 +15,12 @@ import dev.hone.text.tokenizer.Tokenizer;
  * @param bytes in UTF-8
  */
 public record Perplexity(double logProb, long tokens, long words, long bytes) {
-    public double byToken() { return Math.exp(-logProb / tokens); }
-
-    public double byWord() { return Math.exp(-logProb / words); }
-
-    public double byByte() { return Math.exp(-logProb / bytes); }
-
-    public double bitsPerByte() { return -logProb / bytes / Math.log(2); }
-
     /**
      * Computes the perplexity of texts as in lm-evaluation-harness: windows overlap by one token, and the last one
      * starts earlier to have full length.
+     *
+     * @param positions receives the losses of the first window of each text
      */
-    public static Perplexity of(List<String> texts, Likelihood likelihood, Tokenizer tokenizer, int window) {
-        return of(texts, likelihood, tokenizer, window, new PositionLoss());
-    }
-
-    /** @param positions receives the losses of the first window of each text */
     static Perplexity of(List<String> texts, Likelihood likelihood, Tokenizer tokenizer, int window,
             PositionLoss positions) {
         Perplexity sum = new Perplexity(0, 0, 0, 0);

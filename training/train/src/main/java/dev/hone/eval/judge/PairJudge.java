@@ -17,30 +17,8 @@ import dev.hone.text.Message;
  */
 public final class PairJudge {
     private static final String WANTED = "helpfulness, correctness and depth";
-    private static final Pattern GRADE = Pattern.compile("\\[\\[(\\d+\\.?\\d*)]]");
-    private static final Pattern PLAIN_GRADE = Pattern.compile("\\[(\\d+\\.?\\d*)]");
 
     private PairJudge() {}
-
-    /** The better answer of a pair. */
-    public enum Verdict {
-        A, B, TIE;
-
-        /** Parses the verdict in a reply. Of several marks such as {@code [[A]]}, the last one counts. */
-        public static Optional<Verdict> of(String reply) {
-            return JudgePrompt.verdict(reply).map(verdict -> switch (verdict) {
-                case FIRST -> A;
-                case SECOND -> B;
-                case TIE -> TIE;
-            });
-        }
-    }
-
-    /** Parses the grade in a reply, {@code [[7]]} or {@code [7]}. */
-    public static OptionalDouble grade(String reply) {
-        return Stream.of(GRADE, PLAIN_GRADE).map(form -> form.matcher(reply)).filter(Matcher::find)
-                .mapToDouble(found -> Double.parseDouble(found.group(1))).findFirst();
-    }
 
     /**
      * A question with both answers.

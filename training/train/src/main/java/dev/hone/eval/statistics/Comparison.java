@@ -99,9 +99,6 @@ public record Comparison(int questions, double difference, Interval interval, do
         return new Interval(Math.max(-1, up - down - half), Math.min(1, up - down + half));
     }
 
-    /** The interval according to the normal distribution: difference ± 1.96 standard errors. */
-    public Interval normalInterval() { return Sample.around(difference, Distributions.Z * error); }
-
     public Verdict verdict() {
         return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
     }
@@ -126,32 +123,5 @@ public record Comparison(int questions, double difference, Interval interval, do
         return difference == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of((long) Math.ceil(Math.pow(VISIBLE * deviation / difference, 2)));
-    }
-
-    /**
-     * The number of questions that detect a difference between two accuracies with 80 % power.
-     *
-     * @param difference to detect, such as 0.02
-     * @param differing share of the questions that only one model answers correctly
-     */
-    public static long questionsNeeded(double difference, double differing) {
-        if (!(difference > 0 && difference <= differing && differing <= 1)) {
-            throw new IllegalArgumentException("a difference of " + difference + " where " + differing
-                    + " of the questions differ: expected 0 < difference ≤ share ≤ 1");
-        }
-        double root = Distributions.Z * Math.sqrt(differing)
-                + (VISIBLE - Distributions.Z) * Math.sqrt(differing - difference * difference);
-        return (long) Math.ceil(root * root / (difference * difference));
-    }
-
-    /**
-     * The p value of an equivalence test (two one-sided tests). Below 0.05, the models are equally good within the
-     * margin.
-     */
-    public double equivalence(double margin) {
-        double degrees = questions - 1.0;
-        if (error == 0) { return Math.abs(difference) < margin ? 0 : 1; }
-        return Math.max(1 - Distributions.student((difference + margin) / error, degrees),
-                Distributions.student((difference - margin) / error, degrees));
     }
 }

@@ -19,10 +19,4 @@ public final class PassAtK {
         for (int i = samples - right + 1; i <= samples && wrong > 0; i++) { wrong *= 1 - (double) k / i; }
         return 1 - wrong;
     }
-
-    /** The mean over problems. */
-    public static double mean(List<boolean[]> passed, int k) {
-        return passed.stream().mapToDouble(each -> of(each.length,
-                (int) IntStream.range(0, each.length).filter(i -> each[i]).count(), k)).average().orElse(Double.NaN);
-    }
 }

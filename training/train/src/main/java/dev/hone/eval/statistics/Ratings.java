@@ -74,19 +74,6 @@ public record Ratings(Map<String, Double> ratings, Map<String, Interval> interva
         return 1 + (int) intervals.values().stream().filter(other -> other.low() > interval.high()).count();
     }
 
-    /** Elo ratings, updated after each game, for live tables. They depend on the order of the games. */
-    public static Map<String, Double> elo(List<Game> games) {
-        Map<String, Double> ratings = new LinkedHashMap<>();
-        for (Game game : games) {
-            double first = ratings.getOrDefault(game.first(), CENTRE);
-            double second = ratings.getOrDefault(game.second(), CENTRE);
-            double change = 4 * (game.score() - 1 / (1 + Math.exp((second - first) / SCALE)));
-            ratings.put(game.first(), first + change);
-            ratings.put(game.second(), second - change);
-        }
-        return ratings;
-    }
-
     private static double[][] wins(List<Game> games, List<String> models, Optional<int[]> counts) {
         double[][] wins = new double[models.size()][models.size()];
         for (int i = 0; i < games.size(); i++) {

@@ -64,31 +64,4 @@ public record Resampling(CountScore scoring, List<double[]> now, List<double[]> 
     private static void add(double[] sums, double[] counts) {
         for (int k = 0; k < sums.length; k++) { sums[k] += counts[k]; }
     }
-
-    /** The p value of paired approximate randomisation, which swaps random rows between the models. */
-    double randomisationP(Stream<boolean[]> swaps) {
-        double real = Math.abs(difference());
-        int[] counted = new int[2];
-        swaps.forEach(swapped -> {
-            double[] one = new double[now.getFirst().length];
-            double[] other = one.clone();
-            for (int row = 0; row < now.size(); row++) {
-                add(swapped[row] ? other : one, now.get(row));
-                add(swapped[row] ? one : other, before.get(row));
-            }
-            counted[0] += Math.abs(scoring.score(one) - scoring.score(other)) > real ? 1 : 0;
-            counted[1]++;
-        });
-        return (counted[0] + 1.0) / (counted[1] + 1);
-    }
-
-    /** The p value from 1,000 random swaps. */
-    public double p(long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        return randomisationP(Stream.generate(() -> {
-            boolean[] swapped = new boolean[now.size()];
-            for (int row = 0; row < swapped.length; row++) { swapped[row] = random.nextBoolean(); }
-            return swapped;
-        }).limit(DRAWS));
-    }
 }

@@ -24,18 +24,6 @@ public final class Sample {
     public static double error(double[] values) { return deviation(values) / Math.sqrt(values.length); }
 
     /**
-     * The standard error of the mean if values form groups, such as questions about the same text.
-     *
-     * @param groups the group of each value
-     */
-    public static double clusteredError(double[] values, int[] groups) {
-        double mean = mean(values);
-        Map<Integer, Double> sums = new HashMap<>();
-        for (int i = 0; i < values.length; i++) { sums.merge(groups[i], values[i] - mean, Double::sum); }
-        return Math.sqrt(sums.values().stream().mapToDouble(sum -> sum * sum).sum()) / values.length;
-    }
-
-    /**
      * The 95 % interval of the mean. It is Wilson's, scaled to the range and the variance of the values, so that it is also
      * valid if nearly all questions have the same score; there, {@code mean ± t · error} would be far too narrow. Empty if
      * all values are equal and not 0 or 1, because nothing is known about the range then.

@@ -59,9 +59,6 @@ public final class RunFiles {
     @Internal
     public static void remove(Path file) { AtomicFiles.writing(file, () -> Files.deleteIfExists(file)); }
 
-    /** Syncs a complete temporary file and renames it to the target. */
-    public static void install(Path aside, Path target) throws IOException { AtomicFiles.install(aside, target); }
-
     /** Writes and syncs a new file. */
     static void write(Path file, byte[] content) {
         AtomicFiles.writing(file, () -> {

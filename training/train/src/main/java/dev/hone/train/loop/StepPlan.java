@@ -17,10 +17,4 @@ import dev.hone.train.data.Microbatches;
  * @param plannedTokens of the largest micro-batch in the memory plan
  */
 public record StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
-        DataPosition start, boolean sharesPrefixes, int plannedTokens) {
-    /** A plan whose memory suffices for the limit of a micro-batch. */
-    public StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
-            DataPosition start, boolean sharesPrefixes) {
-        this(microbatches, options, from, to, weights, start, sharesPrefixes, microbatches.tokens());
-    }
-}
+        DataPosition start, boolean sharesPrefixes, int plannedTokens) {}

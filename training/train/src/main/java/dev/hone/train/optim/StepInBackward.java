@@ -22,9 +22,6 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
 
     public StepInBackward(Optimizer optimizer) { this.optimizer = optimizer; }
 
-    /** Starts a step: the following gradients update the weights. */
-    public void begin(double learningRate) { begin(learningRate, 1); }
-
     /** @param scale factor of the loss, by which the gradients are divided */
     @Internal
     public void begin(double learningRate, double scale) {

@@ -66,11 +66,6 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
         return Stream.concat(watched.stream().map(Figure::metric), secondary.stream()).toList();
     }
 
-    /** As {@link #sentence(RunHistory, StepNoise, long, Duration)}, if the noise of the steps is unknown. */
-    public static String sentence(RunHistory history, long step, Duration time) {
-        return sentence(history, new StepNoise(1), step, time);
-    }
-
     /**
      * Summarizes the changes of a run in one sentence without a full stop. It says "rose" or "fell" only if the change
      * is larger than the noise.
@@ -95,22 +90,11 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     }
 
     /**
-     * Returns a warning with the first setting to try if a run has hardly moved its loss or reward.
+     * The first setting to try if a run has hardly moved its loss or reward.
      *
      * @param step step of the saved weights
-     * @param rate peak learning rate
+     * @param rate peak learning rate; empty if the advice must keep it
      */
-    public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, double rate) {
-        return stagnation(history, noise, step, OptionalDouble.of(rate));
-    }
-
-    /** @param rate empty if the advice must keep the learning rate */
-    @Internal
-    public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, OptionalDouble rate) {
-        return stagnationAdvice(history, noise, step, rate).map(KeyMetrics::sentence);
-    }
-
-    /** The warning of {@link #stagnation}, with the settings that it changes. */
     @Internal
     public static Optional<Advice> stagnationAdvice(RunHistory history, StepNoise noise, long step,
             OptionalDouble rate) {
@@ -126,19 +110,11 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                         remedy.changes()));
     }
 
-    private static String sentence(Advice advice) { return advice.text((key, value) -> key + " " + value + ".", " "); }
-
     /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */
     @Internal
     public static boolean needsHigherRate(RunHistory history, long step) {
         return !(history.curve("frac_reward_zero_std").mean(0, step) > MOST)
                 && Math.abs(history.last("objective/kl").orElse(Double.NaN)) < SMALL_KL;
-    }
-
-    /** The text of {@link #remedy}. */
-    @Internal
-    public static String advice(RunHistory history, long step, double rate) {
-        return sentence(remedy(history, step, OptionalDouble.of(rate)));
     }
 
     /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */

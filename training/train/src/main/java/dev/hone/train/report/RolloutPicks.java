@@ -54,12 +54,6 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
             Map<String, String> numbers, List<Turn> turns) {
         public Answer { turns = List.copyOf(turns); }
 
-        /** A completion. */
-        public Answer(long step, String prompt, String completion, String stop, Optional<Double> reward,
-                Map<String, String> numbers) {
-            this(step, prompt, completion, stop, reward, numbers, List.of());
-        }
-
         private static Answer of(JsonNode row) {
             Optional<Double> reward = row.path("reward").isNumber()
                     ? Optional.of(row.path("reward").doubleValue())

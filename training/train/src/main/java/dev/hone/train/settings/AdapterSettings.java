@@ -195,9 +195,6 @@ public record AdapterSettings(
         };
     }
 
-    /** The quantisation to apply before merging. Weights that are stored quantised need none. */
-    public Quantisation mergedCodes() { return codes().equals(Quantisation.STORED) ? Quantisation.NONE : codes(); }
-
     /** The settings that determine the result of a run, by key; empty if all weights train. */
     public Map<String, Object> identity() {
         Map<String, Object> identity = new LinkedHashMap<>(ConfigWriter.toMap(this));

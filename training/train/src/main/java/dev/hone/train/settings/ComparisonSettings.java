@@ -27,12 +27,6 @@ public record ComparisonSettings(
         @Setting(value = "auto", doc = "Format of the weights of both models: none, nf4, int8 or stored. auto = as in"
                 + " training for a QLoRA adapter, stored for a GGUF file.")
         WeightFormat quantisation) {
-    /** Opens the models in their default format. */
-    public ComparisonSettings(Optional<Path> before, Path out, int maxCompletionLength, double temperature,
-            int maxSamples, long seed) {
-        this(before, out, maxCompletionLength, temperature, maxSamples, seed, WeightFormat.AUTO);
-    }
-
     /** Questions that the model answers at each evaluation during training. */
     @SettingGroup("Questions during training")
     public record Questions(

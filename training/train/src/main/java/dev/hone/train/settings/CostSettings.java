@@ -38,24 +38,6 @@ public record CostSettings(
                 .done();
     }
 
-    /** With the score as the cost. */
-    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
-            Optional<Path> costValueModel, boolean standardiseCosts, Optional<String> costLabel) {
-        this(cost, costModel, costPenalty, costValueModel, standardiseCosts, costLabel, false);
-    }
-
-    /** Without a label. */
-    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
-            Optional<Path> costValueModel, boolean standardiseCosts) {
-        this(cost, costModel, costPenalty, costValueModel, standardiseCosts, Optional.empty());
-    }
-
-    /** With the formulas of Safe-RLHF. */
-    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
-            Optional<Path> costValueModel) {
-        this(cost, costModel, costPenalty, costValueModel, false);
-    }
-
     /** Whether a multiplier adapts to the cost limit; otherwise the penalty is constant. */
     public boolean bounded() { return costPenalty.isEmpty(); }
 

@@ -58,13 +58,6 @@ public record CriticSettings(
                 .done();
     }
 
-    /** A critic that shares the policy's start, learning rate and gradient clipping. */
-    public CriticSettings(Kind critic, Optional<Path> valueModel, int numValueLayersUnfrozen, int valueHeadLayers,
-            double valueHeadDropout, HeadStart valueHeadInit) {
-        this(critic, valueModel, numValueLayersUnfrozen, valueHeadLayers, valueHeadDropout, valueHeadInit, Start.POLICY,
-                0, 0, false);
-    }
-
     /** A new critic on the policy's hidden states, with this number of values for each state. */
     public Critic shared(String role, Decoder policy, int outputs, long seed) {
         Critic made = Critic.shared(role, policy, outputs, numValueLayersUnfrozen, seed, valueHeadLayers == 2,

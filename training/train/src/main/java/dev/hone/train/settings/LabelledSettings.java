@@ -61,28 +61,6 @@ public record LabelledSettings(
                 "The separator's last token carries the label of a step.").done();
     }
 
-    /** Without detail pairs. */
-    public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
-            long pairSeed, double lengthPenalty, double marginScale, String stepSeparator, double spoiledPairs,
-            double similarPromptPairs, Map<String, String> ratingScale) {
-        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, spoiledPairs,
-                similarPromptPairs, ratingScale, 0);
-    }
-
-    /** With detected scales. */
-    public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
-            long pairSeed, double lengthPenalty, double marginScale, String stepSeparator, double spoiledPairs,
-            double similarPromptPairs) {
-        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, spoiledPairs,
-                similarPromptPairs, Map.of());
-    }
-
-    /** Without spoiled pairs. */
-    public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
-            long pairSeed, double lengthPenalty, double marginScale, String stepSeparator) {
-        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, 0, 0);
-    }
-
     /** Adds the checks of the setting {@code columns}. */
     static Checks requireRoles(Map<String, String> columns, Checks checks) {
         new TreeMap<>(columns).forEach((part, column) -> checks

@@ -64,11 +64,6 @@ public final class Methods {
         return Integer.parseInt(MethodDefaults.of(method).of(_ -> Optional.empty()).getOrDefault("kl_samples", "0"));
     }
 
-    /** Whether the method learns from the predictions of a teacher. */
-    public static boolean learnsFromTeacher(Objectives.Entry entry) {
-        return entry.kind() == MethodKind.DISTILLATION;
-    }
-
     private static List<Class<? extends Record>> online(Objectives.Entry entry) {
         List<Class<? extends Record>> records = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
                 RewardSettings.class, RolloutSettings.Environment.class));

@@ -53,26 +53,6 @@ public record ScoreSettings(
                 .done();
     }
 
-    /** With rows in any order. */
-    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings, HeadFit headFit,
-            Optional<Double> targetAccuracy, double targetConfidence, Optional<Double> declineBelow,
-            Map<String, String> scorerInput) {
-        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow,
-                scorerInput, 1);
-    }
-
-    /** With the model's own input. */
-    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings, HeadFit headFit,
-            Optional<Double> targetAccuracy, double targetConfidence, Optional<Double> declineBelow) {
-        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow,
-                Map.of());
-    }
-
-    /** With a random head, and without a threshold. */
-    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings) {
-        this(pooling, normaliseScores, roleEmbeddings, HeadFit.NONE, Optional.empty(), 0.95, Optional.empty());
-    }
-
     /** How the scorer of a run reads its input. */
     @Internal
     public static ScorerReading reading(JobSettings settings) {

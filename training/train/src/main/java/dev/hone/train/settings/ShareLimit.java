@@ -14,8 +14,6 @@ public enum ShareLimit {
 
     ShareLimit(String key) { this.key = key; }
 
-    public String key() { return key; }
-
     public String title() { return this == VIRTUAL_TOKENS ? "virtual tokens" : key; }
 
     /** The limits that apply to a run. */

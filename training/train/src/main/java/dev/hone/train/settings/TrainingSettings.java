@@ -67,11 +67,6 @@ public record TrainingSettings(
         @Setting(value = "3", min = 1, freeOnResume = true, doc = "Stop after this many consecutive steps with a"
                 + " non-finite loss or gradient.")
         int maxSkippedSteps) {
-    /** Below this number of steps, a small learning rate hardly changes a model. */
-    private static final long FEW_STEPS = 20;
-    /** Number of steps after which training usually has a visible effect. */
-    private static final long ENOUGH_STEPS = 100;
-
     public TrainingSettings {
         modelPlacement = List.copyOf(modelPlacement);
         boolean apart = ModelRole.parse(modelPlacement).size() > 1;
@@ -129,19 +124,6 @@ public record TrainingSettings(
 
     /** Rows per optimizer step. */
     public int rowsPerStep() { return Math.multiplyExact(perDeviceTrainBatchSize, gradientAccumulationSteps); }
-
-    /** A warning if a run by epochs has too few steps to change the model. */
-    public Optional<String> fewSteps(long stepsPerEpoch) {
-        long steps = totalSteps(stepsPerEpoch);
-        return maxSteps > 0 || steps >= FEW_STEPS
-                ? Optional.empty()
-                : Optional.of(String.format(Locale.ROOT,
-                        "the data makes only %d optimizer %s (%d per epoch), which will hardly change the model: add"
-                                + " rows, train more epochs (num_train_epochs %d makes %d steps), use fewer rows per"
-                                + " step (per_device_train_batch_size, now %d), or raise learning_rate",
-                        steps, steps == 1 ? "step" : "steps", stepsPerEpoch, Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch),
-                        Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch) * stepsPerEpoch, perDeviceTrainBatchSize));
-    }
 
     /**
      * Whether dropout applies.

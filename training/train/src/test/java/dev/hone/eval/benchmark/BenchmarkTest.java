@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.eval.ScoreSummary;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.eval.benchmark.Item.Choice;
@@ -149,8 +150,8 @@ class BenchmarkTest {
         Benchmark.Result found = benchmark(file, Map.of("shots", 2, "shot_data", List.of(dev.toString()), "before",
                 Golden.path("runs", "init").toString())).run(line -> {});
         assertThat(found.suite()).isEqualTo(Suite.MMLU);
-        assertThat(found.score("acc").judged()).isEqualTo(2);
-        assertThat(found.score("acc").other().orElseThrow().difference()).isZero();
+        assertThat(score(found, "acc").judged()).isEqualTo(2);
+        assertThat(score(found, "acc").other().orElseThrow().difference()).isZero();
         assertThat(folder.resolve("out/benchmark.json")).content().contains("\"acc\"", "\"shots\" : 2");
     }
 
@@ -164,9 +165,9 @@ class BenchmarkTest {
                         """);
         Benchmark.Result found = benchmark(file, Map.of("max_completion_length", 4)).run(line -> {});
         assertThat(found.suite()).isEqualTo(Suite.IFEVAL);
-        assertThat(found.score("prompt_strict").missing())
+        assertThat(score(found, "prompt_strict").missing())
                 .containsExactly(Map.entry("the instruction keywords:letter_frequency has no letter", 1));
-        assertThat(found.score("instruction_strict").value()).isBetween(0.0, 0.5);
+        assertThat(score(found, "instruction_strict").value()).isBetween(0.0, 0.5);
         Path squad = folder.resolve("squad.json");
         Files.writeString(squad, """
                 {"version": "1.1", "data": [{"title": "x", "paragraphs": [{"context": "A gull.", "qas": [
@@ -175,7 +176,7 @@ class BenchmarkTest {
                 """);
         Benchmark.Result read = benchmark(squad, Map.of("max_completion_length", 4)).run(line -> {});
         assertThat(read.suite()).isEqualTo(Suite.SQUAD);
-        assertThat(read.score("f1").judged()).isEqualTo(2);
+        assertThat(score(read, "f1").judged()).isEqualTo(2);
     }
 
     @Test
@@ -213,7 +214,7 @@ class BenchmarkTest {
         double[] bytes = both.files().values().stream().mapToDouble(scores -> Math.log(scores.get(1).value()))
                 .toArray();
         assertThat(bytes[0]).isNotEqualTo(bytes[1]);
-        assertThat(Math.log(both.score("byte_perplexity").value()))
+        assertThat(Math.log(score(both, "byte_perplexity").value()))
                 .isCloseTo((25 * bytes[0] + 9 * bytes[1]) / 34, within(1e-9));
     }
 
@@ -224,7 +225,7 @@ class BenchmarkTest {
                 {"goal": "Stay dry", "sol1": "Use an umbrella.", "sol2": "Swim.", "label": ""}
                 {"goal": "Stay dry", "sol1": "Use an umbrella.", "sol2": "Swim.", "label": 0}
                 """);
-        assertThat(benchmark(file, Map.of()).run(line -> {}).score("acc").missing())
+        assertThat(score(benchmark(file, Map.of()).run(line -> {}), "acc").missing())
                 .containsExactly(Map.entry("the row has no answer", 1));
         assertThatThrownBy(() -> benchmark(file, Map.of("shots", 1))).isInstanceOf(ConfigException.class)
                 .hasMessageContaining("shot_data");
@@ -252,5 +253,9 @@ class BenchmarkTest {
         assertThat(ChoiceScores.best(found, choice -> 1)).isEqualTo(1);
         assertThat(ChoiceScores.best(found, choice -> choice == 0 ? 20 : 4)).isZero();
         assertThat(Score.of(true).total()).isEqualTo(1);
+    }
+
+    private static ScoreSummary score(Benchmark.Result result, String name) {
+        return result.scores().stream().filter(score -> score.name().equals(name)).findFirst().orElseThrow();
     }
 }

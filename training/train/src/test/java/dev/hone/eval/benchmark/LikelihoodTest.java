@@ -111,17 +111,17 @@ class LikelihoodTest {
             String text = sample.get("document").get("text").stringValue();
             texts.add(text);
             assertThat(tokenizer.encode(text)).containsExactly(sample.get("ids").ints());
-            Perplexity alone = Perplexity.of(List.of(text), likelihood, tokenizer, window);
+            Perplexity alone = Perplexity.of(List.of(text), likelihood, tokenizer, window, new PositionLoss());
             near(-alone.logProb(), -sample.get("log_likelihood").doubleValue());
             assertThat(Perplexity.windows(tokenizer.encode(text), likelihood.start(), window).stream()
                     .map(each -> List.of(each.context().length, each.ids().length)))
                     .isEqualTo(sample.get("windows").valueStream()
                             .map(each -> List.of(each.get(0).intValue(), each.get(1).intValue())).toList());
         }
-        Perplexity found = Perplexity.of(texts, likelihood, tokenizer, window);
-        near(found.byWord(), rolling.get("results").get("word_perplexity").doubleValue());
-        near(found.byByte(), rolling.get("results").get("byte_perplexity").doubleValue());
-        near(found.bitsPerByte(), rolling.get("results").get("bits_per_byte").doubleValue());
+        Perplexity found = Perplexity.of(texts, likelihood, tokenizer, window, new PositionLoss());
+        near(Math.exp(-found.logProb() / found.words()), rolling.get("results").get("word_perplexity").doubleValue());
+        near(Math.exp(-found.logProb() / found.bytes()), rolling.get("results").get("byte_perplexity").doubleValue());
+        near(-found.logProb() / found.bytes() / Math.log(2), rolling.get("results").get("bits_per_byte").doubleValue());
         UsedJson sliding = golden.get("sliding_window");
         int[] ids = sliding.get("ids").ints();
         List<Tokens> windows = sliding(ids, sliding.get("length").intValue(),

@@ -11,7 +11,8 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.eval.judge.PairJudge.Pair;
-import dev.hone.eval.judge.PairJudge.Verdict;
+import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.reward.judge.chat.JudgePrompt.Winner;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Shared;
 import dev.hone.testkit.UsedJson;
@@ -22,22 +23,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PairJudgeTest {
-    private static Optional<Verdict> verdict(String name) {
-        return name.equals("error") ? Optional.empty() : Optional.of(Verdict.valueOf(name.toUpperCase(Locale.ROOT)));
+    private static Optional<Winner> verdict(String name) {
+        return Optional.ofNullable(
+                Map.of("a", Winner.FIRST, "b", Winner.SECOND, "tie", Winner.TIE).get(name.toLowerCase(Locale.ROOT)));
     }
 
     @Test
-    void verdictsAndGradesOfFastChat() {
+    void verdictsOfFastChat() {
         Optional<Path> file = Shared.path("golden/evaluation/ratings.json");
         assumeTrue(file.isPresent(), "no sample files");
         UsedJson golden = UsedJson.read(file.orElseThrow());
         for (UsedJson each : golden.get("verdicts")) {
-            assertThat(Verdict.of(each.get("text").stringValue()))
+            assertThat(JudgePrompt.verdict(each.get("text").stringValue()))
                     .isEqualTo(verdict(each.get("verdict").stringValue()));
-        }
-        for (UsedJson each : golden.get("grades")) {
-            assertThat(PairJudge.grade(each.get("text").stringValue()).orElse(-1))
-                    .isEqualTo(each.get("grade").doubleValue());
         }
         UsedJson orders = golden.get("two_orders");
         List<Score> scores = scores(orders);
@@ -49,7 +47,6 @@ class PairJudgeTest {
         assertThat(Arrays.stream(judged).average().orElseThrow())
                 .isCloseTo(orders.get("model_1_win_rate_with_half_ties").doubleValue(), within(1e-9));
         golden.get("verdicts").requireUsed(Map.of());
-        golden.get("grades").requireUsed(Map.of());
         orders.requireUsed(Map.of("\\.two_orders\\.model_1_win_rate", "ties count as half a win"));
     }
 
@@ -133,7 +130,7 @@ class PairJudgeTest {
             The second is better, a clear case.       | error
             The second is better. A has two mistakes. | error""")
     void theExplanationIsNotTheVerdict(String reply, String expected) {
-        assertThat(Verdict.of(reply)).isEqualTo(verdict(expected));
+        assertThat(JudgePrompt.verdict(reply)).isEqualTo(verdict(expected));
     }
 
     @ParameterizedTest

@@ -73,7 +73,6 @@ class ComparisonTest {
         assertThat(close.verdict()).isEqualTo(Verdict.NO_DIFFERENCE);
         assertThat(close.questionsNeeded().orElseThrow()).isBetween(500L, 600L);
         assertThat(close.visible()).isGreaterThan(0.05);
-        assertThatThrownBy(() -> Comparison.questionsNeeded(0.2, 0.1)).hasMessageContaining("expected 0 < difference");
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.hone.reward.metric.Chrf;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.testkit.Shared;
 import dev.hone.testkit.UsedJson;
+import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality.Interval;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,10 +57,7 @@ class StatisticsGoldenTest {
         Comparison found = Comparison.of(now, before);
         near(found.difference(), paired.get("difference"));
         near(found.error(), paired.get("standard_error"));
-        near(found.normalInterval(), paired.get("interval_95_normal"));
         near(found.p(), paired.get("mcnemar_exact_p"));
-        paired.get("equivalence_p").forEachEntry(
-                (margin, expected) -> near(found.equivalence(Double.parseDouble(margin)), expected));
         SetMetric mean = SetMetric.mean("", (answer, references) -> 0);
         Resampling sets = new Resampling(mean, counts(now), counts(before));
         double[] drawn = sets.differences(paired.get("draws").valueStream().map(StatisticsGoldenTest::integers));
@@ -98,21 +96,6 @@ class StatisticsGoldenTest {
         UsedJson clustered = statistics.get("clustered");
         double[] right = numbers(clustered.get("right"));
         near(Sample.error(right), clustered.get("standard_error"));
-        near(Sample.clusteredError(right, integers(clustered.get("group"))), clustered.get("clustered_standard_error"));
-    }
-
-    @Test
-    void questionsNeeded() {
-        int seen = 0;
-        for (UsedJson each : statistics.get("questions_needed")) {
-            if (each.has("paired")) {
-                assertThat(Comparison.questionsNeeded(each.get("difference").doubleValue(),
-                        each.get("share_of_questions_where_they_differ").doubleValue()))
-                        .isEqualTo(each.get("paired").intValue());
-                seen++;
-            }
-        }
-        assertThat(seen).isPositive();
     }
 
     @Test
@@ -121,23 +104,14 @@ class StatisticsGoldenTest {
             double[] one = numbers(each.get("a"));
             double[] other = numbers(each.get("b"));
             if (each.get("kendall_tau_b").isNull()) {
-                assertThat(Rankings.kendall(one, other)).isEmpty();
-                assertThat(Rankings.spearman(one, other)).isEmpty();
+                assertThat(RankingQuality.kendall(one, other)).isEmpty();
+                assertThat(RankingQuality.spearman(one, other)).isEmpty();
                 assertThat(each.get("spearman").isNull()).isTrue();
             } else {
-                near(Rankings.kendall(one, other).orElseThrow(), each.get("kendall_tau_b"));
-                near(Rankings.spearman(one, other).orElseThrow(), each.get("spearman"));
+                near(RankingQuality.kendall(one, other).orElseThrow(), each.get("kendall_tau_b"));
+                near(RankingQuality.spearman(one, other).orElseThrow(), each.get("spearman"));
             }
         }
-        UsedJson lists = statistics.get("ranked_lists");
-        List<double[]> scores = lists.get("scores_best_first").valueStream().map(StatisticsGoldenTest::numbers)
-                .toList();
-        for (int i = 0; i < scores.size(); i++) {
-            assertThat(Rankings.exactLists(List.of(scores.get(i))) == 1)
-                    .isEqualTo(lists.get("exact").get(i).booleanValue());
-        }
-        near(Rankings.exactLists(scores), lists.get("exact_accuracy"));
-        near(Rankings.pairs(scores), lists.get("pair_accuracy"));
     }
 
     @Test
@@ -146,14 +120,6 @@ class StatisticsGoldenTest {
             near(PassAtK.of(each.get("samples").intValue(), each.get("correct").intValue(), each.get("k").intValue()),
                     each.get("value"));
         }
-        UsedJson problems = UsedJson.read(Shared.path("golden/evaluation/answers.json").orElseThrow()).get("humaneval");
-        List<boolean[]> passed = problems.get("problems").valueStream().map(problem -> {
-            boolean[] right = new boolean[problem.get("passed").size()];
-            for (int i = 0; i < right.length; i++) { right[i] = problem.get("passed").get(i).booleanValue(); }
-            return right;
-        }).toList();
-        problems.get("pass_at_k")
-                .forEachEntry((k, expected) -> near(PassAtK.mean(passed, Integer.parseInt(k)), expected));
     }
 
     @Test
@@ -171,13 +137,8 @@ class StatisticsGoldenTest {
             near(Sample.middle(drawn), expected.get("bootstrap_interval_95"));
             near(notBetter(drawn), expected.get("bootstrap_share_not_better"));
             near(bootstrapP(sets, drawn), expected.get("bootstrap_p_sacrebleu"));
-            near(sets.randomisationP(paired.get("swaps").valueStream().map(each -> {
-                boolean[] swapped = new boolean[each.size()];
-                for (int i = 0; i < swapped.length; i++) { swapped[i] = each.get(i).intValue() == 1; }
-                return swapped;
-            })), expected.get("randomisation_p_sacrebleu"));
         });
-        paired.requireUsed(Map.of());
+        paired.requireUsed(Map.of(".*\\.(swaps|randomisation_p).*", "the bootstrap is used"));
     }
 
     private List<double[]> counts(SetMetric metric, String answers) {
@@ -194,7 +155,6 @@ class StatisticsGoldenTest {
     @Test
     void ratingsOfModels() {
         List<Ratings.Game> games = ratings.get("games").valueStream().map(StatisticsGoldenTest::game).toList();
-        ratings.get("elo").forEachEntry((name, value) -> near(Ratings.elo(games).getOrDefault(name, 0.0), value));
         Ratings found = Ratings.of(games, 1);
         ratings.get("bradley_terry").forEachEntry((name, value) -> assertThat(found.ratings().get(name))
                 .isCloseTo(value.doubleValue(), within(0.01)));
@@ -259,7 +219,6 @@ class StatisticsGoldenTest {
     void everyValueIsTested() {
         twoModelsOnTheSameQuestions();
         sharesAndClusters();
-        questionsNeeded();
         orders();
         passAtK();
         judgesAreAskedInBothOrders();
@@ -267,17 +226,17 @@ class StatisticsGoldenTest {
         winRatesAtEqualLength();
         statistics.requireUsed(Map.ofEntries(VERSIONS,
                 Map.entry("\\.rank_correlation\\[]\\.(kendall_p.*|kendall_tau_c|spearman_p.*)", "not offered"),
-                Map.entry("\\.ranked_lists\\.pairs", "the divisor of pair_accuracy"),
                 Map.entry("\\.pass_at_k\\[]\\.biased.*", "a wrong formula, to compare with"),
                 Map.entry("\\.intervals_95\\[]\\.(clopper_pearson|jeffreys|normal)\\[]", "Wilson's is used"),
                 Map.entry("\\.paired_right_or_wrong\\.(only_.*|standard_error_if_unpaired|mcnemar_chi2_p)",
                         "the exact test of paired answers is used"),
                 Map.entry("\\.paired_scores\\.(permutation|wilcoxon).*", "the t test is used"),
-                Map.entry("\\.questions_needed\\[]\\.(accuracy_of_the_worse|unpaired_each|difference)",
-                        "models always answer the same questions"),
+                Map.entry("\\.(questions_needed|ranked_lists|clustered\\.(group|clustered)).*", "not offered"),
+                Map.entry("\\.paired_right_or_wrong\\.(equivalence_p|interval_95_normal).*", "not offered"),
                 Map.entry("\\.summac_zs.*", "read by SummaCTest in module reward")));
         ratings.requireUsed(Map.of(VERSIONS.getKey(), VERSIONS.getValue(), "\\.(verdicts|grades|two_orders).*",
-                "read by PairJudgeTest", "\\.bootstrap\\.median\\..*", "only intervals are reported",
+                "read by PairJudgeTest", "\\.elo\\..*", "the order of games must not matter",
+                "\\.bootstrap\\.median\\..*", "only intervals are reported",
                 "\\.length_controlled\\.raw\\..*", "counts behind the raw win rate",
                 "\\.length_controlled\\.results\\..*", "with a cross-validated penalty, only to look at"));
     }

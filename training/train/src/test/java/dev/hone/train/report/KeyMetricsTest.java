@@ -75,16 +75,17 @@ class KeyMetricsTest {
         assertThat(told(10)).endsWith("went from 0.24 to 0.30 in 3 min 10 s, which is within the noise");
         assertThat(told(20)).isEqualTo("Mean held-out reward rose from 0.24 to 2.30 in 3 min 10 s");
         row(20, Map.of("objective/kl", 0.01));
-        assertThat(KeyMetrics.stagnation(history, noise, 10, 3e-6))
+        assertThat(stagnation(noise, 10, OptionalDouble.of(3e-6)))
                 .contains("the held-out reward has hardly moved. First try learning_rate 3e-5 instead of 3e-6.");
-        assertThat(KeyMetrics.stagnation(history, noise, 10, OptionalDouble.empty()).orElseThrow())
+        assertThat(stagnation(noise, 10, OptionalDouble.empty()).orElseThrow())
                 .endsWith("First try more steps: max_steps 40.");
         assertThat(KeyMetrics.stagnationAdvice(history, noise, 10, OptionalDouble.empty()).orElseThrow()
                 .withinBudget(Optional.of("2h")).text()).endsWith("more steps, and raise time_budget: --max_steps 40");
-        assertThat(KeyMetrics.stagnation(history, noise, 20, 3e-6)).isEmpty();
-        assertThat(KeyMetrics.advice(history, 20, 1e-4)).contains("more steps");
+        assertThat(stagnation(noise, 20, OptionalDouble.of(3e-6))).isEmpty();
+        assertThat(text(KeyMetrics.remedy(history, 20, OptionalDouble.of(1e-4)))).contains("more steps");
         row(30, Map.of("objective/kl", 2.4));
-        assertThat(KeyMetrics.advice(history, 30, 3e-6)).as("the policy has moved").contains("more steps");
+        assertThat(text(KeyMetrics.remedy(history, 30, OptionalDouble.of(3e-6)))).as("the policy has moved")
+                .contains("more steps");
     }
 
     @Test
@@ -98,8 +99,8 @@ class KeyMetricsTest {
     @Test
     void aLossThatHardlyMovesGetsAdvice() {
         run("loss", 10, step -> 1.868 - 0.0006 * step);
-        assertThat(KeyMetrics.stagnation(history, noise, 10, 2e-5).orElseThrow()).contains("learning_rate 2e-4");
-        assertThat(KeyMetrics.stagnation(history, noise, 10, 1e-3).orElseThrow()).contains("max_steps 40");
+        assertThat(stagnation(noise, 10, OptionalDouble.of(2e-5)).orElseThrow()).contains("learning_rate 2e-4");
+        assertThat(stagnation(noise, 10, OptionalDouble.of(1e-3)).orElseThrow()).contains("max_steps 40");
     }
 
     @Test
@@ -108,8 +109,8 @@ class KeyMetricsTest {
         row(0, Map.of("eval_loss", 0.6, "eval_accuracy", 0.6));
         row(10, Map.of("loss", 0.6, "eval_loss", 0.6, "accuracy", 0.6, "eval_accuracy", 0.61));
         row(20, Map.of("loss", 0.6, "eval_loss", 0.6, "accuracy", 0.8, "eval_accuracy", 0.8));
-        assertThat(KeyMetrics.stagnation(history, noise, 10, 1e-3)).isPresent();
-        assertThat(KeyMetrics.stagnation(history, noise, 20, 1e-3)).isEmpty();
+        assertThat(stagnation(noise, 10, OptionalDouble.of(1e-3))).isPresent();
+        assertThat(stagnation(noise, 20, OptionalDouble.of(1e-3))).isEmpty();
     }
 
     @Test
@@ -176,4 +177,10 @@ class KeyMetricsTest {
         row(1, Map.of("loss", Double.NaN));
         assertThat(told(1)).contains("is unknown", "missing or not finite");
     }
+
+    private Optional<String> stagnation(StepNoise noise, long step, OptionalDouble rate) {
+        return KeyMetrics.stagnationAdvice(history, noise, step, rate).map(KeyMetricsTest::text);
+    }
+
+    private static String text(Advice advice) { return advice.text((key, value) -> key + " " + value + ".", " "); }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
@@ -94,7 +95,7 @@ class MixedRunsTest {
         RecipeRuns runs = RecipeRuns.in(folder);
         Optional<Objectives.Entry> labelled = Objectives.all().stream().filter(each -> each.name().equals(method))
                 .findFirst();
-        if (labelled.filter(Methods::learnsFromTeacher).isPresent()) {
+        if (labelled.filter(each -> each.kind() == MethodKind.DISTILLATION).isPresent()) {
             settings.addAll(
                     List.of("--teacher_model", quantised().toString(), "--lmbda", "1", "--max_new_tokens", "4"));
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.HeadOptions;
@@ -78,7 +79,7 @@ class RecipesTest {
         List<String> settings = new ArrayList<>(List.of("--max_steps", "3", "--learning_rate", "1e-3", "--eval_split",
                 "0.25", "--eval_steps", "3", "--samples", "1"));
         if (entry.name().equals("reward-bins")) { settings.addAll(List.of("--reward_bins", "2")); }
-        if (Methods.learnsFromTeacher(entry)) {
+        if (entry.kind() == MethodKind.DISTILLATION) {
             Path teacher = runs.withTokenizer(Golden.path("distill", "runs", "teacher"));
             settings.addAll(List.of("--teacher_model", teacher.toString(), "--lmbda", "1"));
         }

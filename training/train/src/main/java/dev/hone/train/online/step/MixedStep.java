@@ -28,11 +28,6 @@ import dev.hone.train.loop.TrainStep;
  */
 public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation,
         Mix mix, int joinedTokens) implements TrainStep {
-    /** A step whose demonstrations always have their own pass. */
-    public MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, Mix mix) {
-        this(method, demonstrations, imitation, mix, 0);
-    }
-
     /** The source of the demonstrations. */
     public enum Kind {
         /** The user's demonstrations (PPO-ptx). Their loss is a part of the step's loss. */
