@@ -96,6 +96,11 @@
                   <change><compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
                     <binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible><semanticVersionLevel>MINOR</semanticVersionLevel></change>
                 </overrideCompatibilityChangeParameters>
+                <!-- The intended breaks since the baseline. Each has an upgrade step in CHANGELOG.md. -->
+                <excludes>
+                  <exclude>dev.hone.Hone#train(java.lang.String,java.lang.String,java.lang.String)</exclude>
+                  <exclude>dev.hone.train.run.Hone</exclude>
+                </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
                 <skipXmlReport>true</skipXmlReport>
