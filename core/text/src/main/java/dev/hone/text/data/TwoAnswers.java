@@ -26,6 +26,13 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     /** Further names of the column with people's vote. */
     private static final Pattern PEOPLE = Pattern.compile("((human|user|rater|annotator|expert|final|majority)_)*"
             + "(winner|better|best|prefer(ence|red)|choice|vote|label|judge?ment)(_(response|answer))?(_id)?");
+    /** The whole phrases that name one side, such as "model_a", "I prefer the second answer" or "B is a bit worse". */
+    private static final Pattern VOTE = Pattern.compile("""
+            (?x) ((i_)? DEGREE prefer_)? (the_)? (NOUN_){0,2} (?<side>[\\p{L}\\p{N}]+) (_NOUN)?
+            (_wins | _won | _(is_)? DEGREE (better|best|preferred|(?<worse>worse)))?"""
+            .replace("DEGREE", "((much|far|clearly|strongly|significantly|slightly|somewhat|a_bit|a_little)_)?")
+            .replace("NOUN", "(answer|response|completion|output|reply|summary|generation|candidate|conversation|text"
+                    + "|model|assistant|option|one)"));
     private static final Pattern TIE = Pattern.compile("tied?(_.*)?|draw|equal|both.*|neither|none|same");
 
     /**
@@ -187,17 +194,23 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         return clear;
     }
 
-    /** 0 if a value names the first answer, 1 for the second, −1 for neither; empty for other values. */
+    /** 0 if a value prefers the first answer, 1 for the second, −1 for neither; empty for other values. */
     static OptionalInt place(JsonNode value, List<String> answers) {
         String normalised = BinaryLabel.single(value).asString("").replaceFirst("\\.0$", "").replaceAll(
                 "[^\\p{L}\\p{N}]+",
                 " ");
         if (TIE.matcher(Part.normal(normalised)).matches()) { return OptionalInt.of(-1); }
-        List<String> words = words(normalised);
         List<String> marks = marks(answers);
-        IntPredicate named = i -> Part.normal(normalised).equals(Part.normal(answers.get(i)))
-                || marks.size() == 2 && words.contains(marks.get(i))
-                || words.stream().anyMatch(SIDES.get(i)::contains);
-        return named.test(0) == named.test(1) ? OptionalInt.empty() : OptionalInt.of(named.test(0) ? 0 : 1);
+        for (int side = 0; side < 2; side++) {
+            if (Part.normal(normalised).equals(Part.normal(answers.get(side)))) { return OptionalInt.of(side); }
+        }
+        Matcher vote = VOTE.matcher(String.join("_", words(normalised)));
+        if (!vote.matches()) { return OptionalInt.empty(); }
+        String named = vote.group("side");
+        IntPredicate names = side -> marks.size() == 2 && marks.get(side).equals(named)
+                || SIDES.get(side).contains(named);
+        return names.test(0) == names.test(1)
+                ? OptionalInt.empty()
+                : OptionalInt.of(names.test(0) == (vote.group("worse") == null) ? 0 : 1);
     }
 }
