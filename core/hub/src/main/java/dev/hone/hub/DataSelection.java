@@ -7,15 +7,7 @@ import tools.jackson.databind.JsonNode;
  * Selects the files of one split of a data set. The {@code configs} of its card decide, as in the library datasets.
  * Without them, and for a part that names a folder, the names of the files decide.
  */
-record DataSelection(HubName name, Listing listing, Rules rules) {
-    /** The versions of the rules. A resumed run keeps the version that it began with. */
-    enum Rules {
-        /** No text files, all formats unless one is Parquet, and no priority of folders. */
-        FIRST,
-        /** Any other format hides text files, and a file that is named like a split overrules its folder. */
-        SECOND,
-        THIRD
-    }
+record DataSelection(HubName name, Listing listing) {
 
     private static final String TRAIN = "train";
     private static final Pattern TRAINING = word("train|training");
@@ -39,13 +31,11 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
         return Pattern.compile("(?i)(?:.*[^a-z])?(?:" + words + ")(?:[^a-z].*)?");
     }
 
-    DataSelection(HubName name, Listing listing) { this(name, listing, Rules.THIRD); }
-
     /** @throws HubException with the available parts, if the name selects none or several */
     List<String> files() {
         if (listing.files().contains(name.part())) { return List.of(name.part()); }
         List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate())
-                .filter(file -> rules == Rules.FIRST ? !format(file).equals("txt") : !NOTES.matcher(file).matches())
+                .filter(file -> !NOTES.matcher(file).matches())
                 .toList();
         String wanted = name.part().isEmpty() ? TRAIN : name.part();
         List<JsonNode> configs = listing.card().path("configs").valueStream().filter(JsonNode::isObject).toList();
@@ -119,7 +109,7 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
             Glob glob = new Glob(folder + pattern.asString("").replaceFirst("^\\.?/", ""));
             data.stream().filter(glob::matches).forEach(found::add);
         }
-        return rules == Rules.FIRST ? List.copyOf(found) : oneFormat(List.copyOf(found));
+        return oneFormat(List.copyOf(found));
     }
 
     private List<String> byNames(List<String> files, String wanted, Collection<String> offered) {
@@ -140,7 +130,7 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
      */
     private List<String> structured(List<String> files) {
         List<String> others = files.stream().filter(file -> !format(file).equals("txt")).toList();
-        boolean onlyTextsSplit = rules == Rules.THIRD && others.stream().noneMatch(file -> split(file).isPresent())
+        boolean onlyTextsSplit = others.stream().noneMatch(file -> split(file).isPresent())
                 && files.stream().anyMatch(file -> file.matches("(?i)(.*/)?train\\.txt(\\.\\w+)?"));
         return others.isEmpty() || onlyTextsSplit ? files : others;
     }
@@ -151,7 +141,6 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
      */
     private List<String> oneFormat(List<String> files) {
         Map<String, List<String>> formats = files.stream().collect(Collectors.groupingBy(DataSelection::format));
-        if (rules == Rules.FIRST) { return formats.getOrDefault("parquet", files); }
         List<String> most = FORMATS.stream().flatMap(format -> Stream.ofNullable(formats.get(format)))
                 .reduce((best, next) -> next.size() > best.size() ? next : best).orElse(files);
         Set<String> names = new HashSet<>();
@@ -190,15 +179,13 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
     private Optional<String> split(String file) {
         Matcher shard = SHARD.matcher(file);
         if (shard.matches()) { return Optional.of(shard.group(1)); }
-        if (rules == Rules.FIRST) { return splitIn(file); }
         int name = file.lastIndexOf('/') + 1;
         String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
-        if (rules == Rules.SECOND && stem.matches("[a-zA-Z]+") && splitIn(stem).isPresent()) { return splitIn(stem); }
         List<String> names = Stream
                 .concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
                 .toList();
         return Stream
-                .concat(names.stream().filter(each -> rules == Rules.THIRD && each.matches("[a-zA-Z]+")),
+                .concat(names.stream().filter(each -> each.matches("[a-zA-Z]+")),
                         names.stream())
                 .flatMap(each -> splitIn(each).stream()).findFirst();
     }

@@ -2,6 +2,7 @@ package dev.hone.hub;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.Described;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Internal;
@@ -26,6 +27,8 @@ public final class Hub {
     private static final int SHOWN = 4;
     private static final Pattern CACHED = Pattern.compile("(?<![^\\s\"'(=\\[])[^\\s\"'(=\\[]*?(?:models|datasets)--"
             + "([\\w.-]+?)--([\\w.-]+)[/\\\\]snapshots[/\\\\][0-9a-f]{40}");
+    /** A name with options stores its files as one glob. */
+    private static final Pattern SEVERAL = Pattern.compile("([^{]*)\\{(.*)}");
     private static final Map<String, Path> MODELS = new ConcurrentHashMap<>();
 
     private final Supplier<HubSettings> settings;
@@ -62,17 +65,28 @@ public final class Hub {
         return new Hub(settings, pause, lines, usable, folder, dataChoice);
     }
 
-    /** Returns a hub that chooses the files of data sets as for the run whose manifest has these settings. */
+    /**
+     * Returns a hub that keeps the data files of a resumed run, as long as their data set has them.
+     *
+     * @param stored for each name in the run's command, the setting with its files as {@code org/name@commit:file}
+     */
     @Internal
     public Hub resuming(Map<String, Object> stored) {
-        return new Hub(settings, pause, lines, usable, opened, new ResumedData(stored)::files);
+        return new Hub(settings, pause, lines, usable, opened, (name, listing) -> {
+            List<String> files = stored.entrySet().stream()
+                    .filter(each -> HubName.of(Described.of(each.getKey()).name()).equals(Optional.of(name))).limit(1)
+                    .flatMap(each -> filesIn(each.getValue(), name)).toList();
+            return !files.isEmpty() && listing.files().containsAll(files) ? files : dataChoice.apply(name, listing);
+        });
     }
 
-    /** Returns a hub that chooses the files of data sets by the first rules, for stored rows without a manifest. */
-    @Internal
-    public Hub withFirstDataRules() {
-        return new Hub(settings, pause, lines, usable, opened,
-                (name, listing) -> new DataSelection(name, listing, DataSelection.Rules.FIRST).files());
+    private static Stream<String> filesIn(Object setting, HubName name) {
+        return (setting instanceof List<?> many ? many.stream() : Stream.of(setting)).map(String::valueOf)
+                .filter(text -> text.startsWith(name.repository() + "@"))
+                .map(text -> Described.of(text.substring(text.indexOf(':') + 1)).name()).flatMap(part -> {
+                    Matcher glob = SEVERAL.matcher(part);
+                    return glob.matches() ? Stream.of(glob.group(2).split(",")).map(glob.group(1)::concat) : Stream.of(part);
+                });
     }
 
     /**

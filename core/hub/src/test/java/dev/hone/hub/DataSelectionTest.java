@@ -107,19 +107,6 @@ class DataSelectionTest {
     }
 
     @Test
-    void aResumedRunKeepsTheFilesOfTheSecondRules() {
-        Listing listing = new Listing("c0", List.of("test/dev.csv", "train/a.csv", "train/eval.csv"),
-                JsonMapper.shared().readTree("{}"));
-        HubName name = HubName.of("org/rows:test").orElseThrow();
-        List<String> former = new DataSelection(name, listing, DataSelection.Rules.SECOND).files();
-
-        assertThat(new DataSelection(name, listing).files()).isNotEqualTo(former);
-        assertThat(new ResumedData(Map.of("data", former.stream().map("org/rows@c0:"::concat).toList())).files(name,
-                listing))
-                .isEqualTo(former);
-    }
-
-    @Test
     void textFilesOfSplitsPrecedeOtherFilesWithoutOne() {
         assertThat(select("org/rows", "{}", List.of("labels.json", "test.txt", "train.txt")))
                 .containsExactly("train.txt");

@@ -146,7 +146,7 @@ class HubTest {
                 "train/a.jsonl", bytes("2"), "train/code_eval.jsonl", bytes("3"), "test/b.csv", bytes("4")));
         String at = "org/rows@" + commit + ":train/";
         BiFunction<String, List<String>, List<String>> files = (name, stored) -> hub()
-                .resuming(Map.of("data", stored.stream().map(at::concat).toList())).fetch(Names.DATASET, name(name))
+                .resuming(Map.of("org/rows", stored.stream().map(at::concat).toList())).fetch(Names.DATASET, name(name))
                 .stream().map(file -> file.getFileName().toString()).toList();
         List<String> first = List.of("a.csv", "a.jsonl");
         List<String> current = List.of("a.jsonl", "code_eval.jsonl");
@@ -154,6 +154,7 @@ class HubTest {
         assertThat(files.apply("org/rows", current)).isEqualTo(current);
         assertThat(files.apply("org/rows", first)).isEqualTo(first);
         assertThat(files.apply("org/rows", List.of("{a.csv,a.jsonl}(size=2)"))).isEqualTo(first);
+        assertThat(files.apply("org/rows", List.of("a.csv", "deleted.csv"))).isEqualTo(current);
         assertThat(files.apply("org/rows:test", first)).containsExactly("b.csv");
     }
 

@@ -45,7 +45,7 @@ public final class StoredManifest {
         return json.path("command").valueStream().map(word -> word.asString("")).toList();
     }
 
-    /** The name of the command, or the method of a program's run. Earlier versions did not store the latter. */
+    /** The name of the command, or the method of a program's run. */
     public Optional<String> method() {
         return command().stream().findFirst().or(json.path("method")::stringValueOpt);
     }
@@ -59,6 +59,21 @@ public final class StoredManifest {
             }
         });
         return values;
+    }
+
+    /** The stored setting for each word that the command has as the only value of a flag. */
+    public Map<String, Object> settingsByWord() {
+        Map<String, Object> settings = settings();
+        Map<String, Object> byWord = new HashMap<>();
+        List<String> words = command();
+        for (int i = 1; i < words.size(); i++) {
+            String flag = words.get(i - 1);
+            boolean only = flag.startsWith("--") && Collections.frequency(words, flag) == 1
+                    && (i == words.size() - 1 || words.get(i + 1).startsWith("--"));
+            Object setting = only ? settings.get(flag.substring(2).replace('-', '_')) : null;
+            if (setting != null) { byWord.put(words.get(i), setting); }
+        }
+        return byWord;
     }
 
     public boolean has(String key) { return !setting(key).isMissingNode(); }

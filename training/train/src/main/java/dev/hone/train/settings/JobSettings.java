@@ -80,7 +80,7 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
      * Models and data sets are downloaded.
      */
     public JobSettings resolved(Hub given) {
-        Hub hub = given.resuming(run.resumedSettings());
+        Hub hub = given.resuming(run.earlier().manifest().settingsByWord());
         JobSettings local = new JobSettings(hub.resolve(model), hub.resolve(data), training, learning,
                 hub.resolve(adapter), run,
                 own.stream().map(hub::resolve).toList(), origins);
