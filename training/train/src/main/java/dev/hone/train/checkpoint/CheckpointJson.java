@@ -28,7 +28,7 @@ public final class CheckpointJson {
     }
 
     /** @throws CheckpointException with the file and the problem if the JSON does not fit the type */
-    public static <R extends Record> R read(byte[] json, Class<R> type, Path file) {
+    public static <R> R read(byte[] json, Class<R> type, Path file) {
         try {
             JsonNode root = MAPPER.readTree(json);
             if (root.isObject() && root.valueStream().noneMatch(JsonNode::isNull)) {

@@ -4,10 +4,8 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.StoredManifest;
 import dev.hone.runtime.classify.TextClassifier;
-import dev.hone.text.data.file.StoredSchemas;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * The stored description of the run that is resumed. Damaged files count as missing here. The run reports them when it
@@ -50,27 +48,6 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
         return settings;
     }
 
-    /** The start of the run. Early versions stored it only in the manifest. */
-    public Optional<OffsetDateTime> began() {
-        return stored("/date", OffsetDateTime::parse)
-                .or(() -> manifest.started().map(time -> time.atZone(ZoneId.systemDefault()).toOffsetDateTime()));
-    }
-
-    /**
-     * A rule among the data settings; empty if no checkpoint describes the run, which then begins anew.
-     *
-     * @param first the rule of versions that did not store the key
-     */
-    public <R> Optional<R> rule(String key, Function<String, R> parser, R first) {
-        return identities.isEmpty() ? Optional.empty() : Optional.of(stored("/data/" + key, parser).orElse(first));
-    }
-
-    /** How the run has read its files; without entries for a new run, and for one of an earlier version. */
-    public StoredSchemas schemas() {
-        return new StoredSchemas(identities.stream().map(identity -> identity.path("data").path(StoredSchemas.KEY))
-                .findFirst().orElse(MissingNode.getInstance()));
-    }
-
     /** The newest checkpoint that names the classes of a classifier. */
     public Optional<Path> classifier() {
         return checkpoints.stream()
@@ -78,15 +55,10 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
                 .findFirst();
     }
 
-    private <T> Optional<T> stored(String pointer, Function<String, T> parser) {
-        return identities.stream().flatMap(identity -> identity.at(pointer).stringValueOpt().stream())
-                .flatMap(text -> intact(() -> parser.apply(text))).findFirst();
-    }
-
     private static <T> Stream<T> intact(Supplier<T> reader) {
         try {
             return Stream.of(reader.get());
-        } catch (JacksonException | CheckpointException | ModelException | DateTimeException
+        } catch (JacksonException | CheckpointException | ModelException 
                 | IllegalArgumentException damaged) {
             return Stream.empty();
         }

@@ -36,12 +36,8 @@ public final class PromptGroups {
         return Set.copyOf(counts.keySet());
     }
 
-    /** As {@link #of(List)}, but joins only identical prompts. Stored runs were split in this way. */
-    public static int[] ofIdentical(List<Sample> samples) {
-        return of(samples, i -> key(samples.get(i)).map(prompt -> List.of(digest(prompt.text()), prompt.hashCode())));
-    }
-
-    private static int[] of(List<Sample> samples, IntFunction<Optional<?>> keys) {
+    /** Joins the samples of one row, and those with equal keys. */
+    public static int[] of(List<Sample> samples, IntFunction<Optional<?>> keys) {
         PromptGroups groups = new PromptGroups(samples.size());
         Map<Object, Integer> seen = new HashMap<>();
         for (int i = 0; i < samples.size(); i++) {

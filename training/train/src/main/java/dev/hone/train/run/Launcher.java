@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.stored.StoredRun;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -18,7 +19,6 @@ import dev.hone.text.data.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.choice.SettingChoice;
 import dev.hone.train.choice.TrainingChoice;
-import dev.hone.train.legacy.UnnamedMethod;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.TimeAccount;
@@ -110,8 +110,7 @@ public final class Launcher {
             TrainingChoice.Site site) {
         EarlierRun earlier = common.get(RunSettings.class).earlier();
         Optional<Objectives.Entry> stored = Optional.of(earlier.manifest()).filter(StoredManifest::hasSettings)
-                .map(manifest -> manifest.method().flatMap(Objectives::find)
-                        .orElseGet(() -> UnnamedMethod.of(manifest.settings().keySet())));
+                .map(StoredRun::method);
         Map<String, Object> columns = earlier.given();
         columns.keySet().removeIf(key -> !key.equals("columns") || common.origins().containsKey(key));
         Map<String, Object> fetched = common.given();

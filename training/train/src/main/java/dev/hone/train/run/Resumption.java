@@ -1,8 +1,10 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.model.backbone.Backbone;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.stored.StoredIdentity;
 import dev.hone.config.io.Notice;
-import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
@@ -25,6 +27,7 @@ final class Resumption implements AutoCloseable {
     private final RunSettings settings;
     private final long step;
     private Optional<Checkpoint> checkpoint;
+    private Optional<StoredIdentity.Converted> converted = Optional.empty();
 
     private Resumption(JobSettings job, Optional<Checkpoint> checkpoint) {
         this.job = job;
@@ -56,10 +59,23 @@ final class Resumption implements AutoCloseable {
      * {@code resume_anyway} is set.
      */
     Optional<RunIdentity> former() {
-        return checkpoint.filter(former -> !settings.resumeAnyway()
-                || Files.exists(former.folder().resolve(RunIdentity.FILE)))
-                .map(former -> RunIdentity.of(former).inTermsOf(job));
+        return converted.map(StoredIdentity.Converted::identity).or(() -> stored().map(StoredIdentity::json))
+                .map(json -> CheckpointJson.read(CheckpointJson.bytes(json), RunIdentity.class,
+                        checkpoint.orElseThrow().folder().resolve(RunIdentity.FILE)).inTermsOf(job));
     }
+
+    private Optional<StoredIdentity> stored() {
+        return checkpoint.filter(former -> !settings.resumeAnyway() || Files.exists(former.folder().resolve(RunIdentity.FILE)))
+                .map(StoredIdentity::new);
+    }
+
+    /** Makes the stored identity comparable with the present one. */
+    void convert(RunIdentity now, Backbone model) {
+        converted = stored().map(stored -> stored.convertedFor(new StoredIdentity.Present(job, now.tree(),
+                () -> RunStart.digests(job.data()), !model.sharesPrefixes(true)), former().orElseThrow().tree()));
+    }
+
+    private boolean isRecounted() { return converted.filter(StoredIdentity.Converted::recounted).isPresent(); }
 
     /** Returns the number of completed steps. */
     long step() { return step; }
@@ -73,7 +89,7 @@ final class Resumption implements AutoCloseable {
         RunIdentity former = former().orElseThrow();
         EpochSteps steps = size.epochs().orElseGet(() -> new EpochSteps(Math.toIntExact(size.stepsPerEpoch()), 1, 1));
         DataPosition start = former.start();
-        if (settings.resumeAnyway() && now.hasOtherSteps(former)) {
+        if (isRecounted() || settings.resumeAnyway() && now.hasOtherSteps(former)) {
             double epoch = checkpoint.orElseThrow().state().epoch();
             // The first epoch's fraction is not exact if the run has read only a part of the data.
             long read = epoch < 1 && size.epochs().isPresent()
@@ -89,7 +105,7 @@ final class Resumption implements AutoCloseable {
             }
         }
         long surplus = job.training().maxSteps() > 0 ? 0 : steps.surplus(start);
-        return now.continuing(former, start, Math.max(1, now.totalSteps() + surplus));
+        return now.continuing(start, Math.max(1, now.totalSteps() + surplus));
     }
 
     /**
@@ -106,12 +122,10 @@ final class Resumption implements AutoCloseable {
                     "the run resumes with different arithmetic, so its results may differ from those of an"
                             + " uninterrupted run:\n  " + String.join("\n  ", arithmetic));
         }
-        if (former().filter(RunIdentity::countsRows).isPresent()) {
-            warned.accept(
-                    "the checkpoint is from an older version and records only the number of rows, not their content:"
-                            + " make sure that the data has not changed");
-        }
         List<String> differences = former().map(former -> differences(now, former, schedule)).orElse(List.of());
+        if (step < now.totalSteps() && (differences.isEmpty() || settings.resumeAnyway())) {
+            converted.flatMap(StoredIdentity.Converted::notice).ifPresent(notice -> notice.sendTo(warned));
+        }
         if (differences.isEmpty()) { return; }
         String list = "\n  " + String.join("\n  ", differences) + "\n";
         if (!settings.resumeAnyway()) {
@@ -126,9 +140,8 @@ final class Resumption implements AutoCloseable {
 
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {
         List<String> differences = now.differences(
-                former.withPathsOf(now, Files.exists(settings.out().resolveSibling(StoredManifest.PIPELINE))));
-        if (!differences.isEmpty()
-                || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
+                former.withPathsOf(now));
+        if (!differences.isEmpty() || isRecounted() || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
             return differences;
         }
         return List.of("max_steps or num_train_epochs: found " + now.totalSteps() + " steps in total, expected "

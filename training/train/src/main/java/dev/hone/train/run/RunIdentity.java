@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import tools.jackson.databind.JsonNode;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
@@ -21,7 +22,6 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
 import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.TeacherSettings;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings and data that determine the result of a run, stored as {@code run.json} in each checkpoint. A resumed
@@ -34,15 +34,14 @@ import org.jspecify.annotations.Nullable;
  * @param arithmetic data type and kernels; they can change, which affects the rounding of results
  * @param totalSteps steps of the whole run, which affect most learning rate schedules
  * @param microbatchTokens micro-batch size, reused on resume so that sums are rounded in the same way
- * @param date date and time with offset for chat templates; empty for runs of older versions
- * @param sharesPrefixes whether rows share their beginnings, which changes dropout masks; empty for older versions
+ * @param date date and time with offset for chat templates
  * @param position in the data from which the steps have their current size; empty if that never changed
- * @param inputs digests of the files in {@code settings}, such as a reward model; empty for older versions
+ * @param inputs digests of the files in {@code settings}, such as a reward model
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<String, Object> content,
         Map<String, Object> arithmetic, long totalSteps, long microbatchTokens, Optional<String> date,
-        Optional<Boolean> sharesPrefixes, Optional<DataPosition> position, Optional<Map<String, String>> inputs) {
+        Optional<DataPosition> position, Optional<Map<String, String>> inputs) {
     static final String FILE = Checkpoint.RUN;
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
@@ -67,7 +66,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         Map<String, Object> data = new LinkedHashMap<>(ConfigWriter.toMap(run.data()));
         data.remove(ORDER);
         return new RunIdentity(settings, data, content, RunArithmetic.identity(run.model()), totalSteps,
-                microbatchTokens, Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty());
+                microbatchTokens, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The values that may change on resume, or the others. */
@@ -101,13 +100,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
                 : weights.of(folder);
     }
 
-    /** @throws dev.hone.train.checkpoint.CheckpointException if the checkpoint has no identity or a damaged one */
-    static RunIdentity of(Checkpoint checkpoint) { return checkpoint.file(FILE, RunIdentity.class); }
-
-    /**
-     * Converts an identity that was written by another version, so that it can be compared with current settings. New
-     * settings get their defaults, and renamed settings get their new names.
-     */
+    /** This stored identity with the keys of the present settings. Missing ones get their defaults, and aliases their names. */
     RunIdentity inTermsOf(JobSettings now) {
         JobSettings then;
         try {
@@ -123,7 +116,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             Optional.ofNullable(settings.get(key)).ifPresent(value -> merged.put(key, value));
         }
         return new RunIdentity(merged, same.data, content, arithmetic, totalSteps, microbatchTokens, date,
-                sharesPrefixes, position, inputs);
+                position, inputs);
     }
 
     /**
@@ -140,42 +133,33 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity with(long tokens) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position,
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, position,
                 inputs);
     }
 
     RunIdentity withInputs(Map<String, String> digests) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens, date, 
                 position, Optional.of(digests));
     }
 
-    /**
-     * Replaces the paths of the inputs that have only moved.
-     *
-     * @param inPipeline whether a pipeline has compared the inputs. Then an identity without digests needs only their names.
-     */
-    RunIdentity withPathsOf(RunIdentity now, boolean inPipeline) {
+    /** Replaces the paths of the inputs that have only moved. */
+    RunIdentity withPathsOf(RunIdentity now) {
         Map<String, Object> moved = new LinkedHashMap<>(settings);
         now.inputs.orElse(Map.of()).forEach((key, digest) -> {
-            Object path = now.settings.getOrDefault(key, "");
-            boolean same = inputs.map(digests -> digest.equals(digests.get(key)))
-                    .orElseGet(() -> inPipeline
-                            && InputDigests.haveSameNames(path.toString(), String.valueOf(settings.get(key))));
-            if (same) { moved.replace(key, path); }
+            if (digest.equals(inputs.orElse(Map.of()).get(key))) { moved.replace(key, now.settings.getOrDefault(key, "")); }
         });
-        return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+        return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date, 
                 position, inputs);
     }
 
     RunIdentity at(RunRules rules) {
         return new RunIdentity(settings, rules.addedTo(data), content, arithmetic, totalSteps, microbatchTokens,
-                Optional.of(rules.began().toString()), sharesPrefixes, position, inputs);
+                Optional.of(rules.began().toString()), position, inputs);
     }
 
     /** This identity for a run that continues another one, with a number of steps in total. */
-    RunIdentity continuing(RunIdentity former, DataPosition start, long total) {
+    RunIdentity continuing(DataPosition start, long total) {
         return new RunIdentity(settings, data, content, arithmetic, total, microbatchTokens, date,
-                former.sharesPrefixes,
                 Optional.of(start).filter(place -> !place.equals(DataPosition.START)), inputs);
     }
 
@@ -191,12 +175,12 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
 
     byte[] json() { return CheckpointJson.bytes(this); }
 
+    JsonNode tree() { return CheckpointJson.MAPPER.readTree(json()); }
+
     /** Returns one line for each difference, with the current and the former value. */
     List<String> differences(RunIdentity former) {
         List<String> allDifferences = new ArrayList<>(differences(settings, former.settings));
-        Map<String, Object> rows = comparable(former);
-        rows.replaceAll((key, value) -> isCount(former.content.get(key)) ? count(value) : value);
-        List<String> contents = differences(rows, former.comparable(this));
+        List<String> contents = differences(comparable(former), former.comparable(this));
         if (!contents.isEmpty()) {
             allDifferences.addAll(differences(data, former.data));
             allDifferences.addAll(contents);
@@ -213,13 +197,6 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         comparable.keySet().removeIf(key -> key.contains(TrainingRows.ROWS) && !other.content.containsKey(key));
         return comparable;
     }
-
-    /** Returns whether the identity has only the number of rows and no digest of them. */
-    boolean countsRows() { return content.values().stream().anyMatch(RunIdentity::isCount); }
-
-    private static boolean isCount(@Nullable Object rows) { return rows != null && rows.toString().matches("\\d+ rows"); }
-
-    private static String count(Object rows) { return rows.toString().replaceFirst(" \\(sha256 .*", ""); }
 
     /** Returns differences in data type and kernels. They only affect the rounding of results. */
     List<String> otherArithmetic(RunIdentity former) {

@@ -1,4 +1,4 @@
-package dev.hone.train.legacy;
+package dev.hone.stored;
 
 import module java.base;
 import dev.hone.text.data.ClassColumns;
@@ -8,7 +8,7 @@ import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.SplitRule;
 
 /** The splits of earlier versions, which held out the last rows. Checkpoints store the names. */
-public enum LastRows implements SplitRule {
+enum LastRows implements SplitRule {
     /** Only judged answers to one prompt stay together. */
     ROW,
     /** Demonstrations and prompts also stay together. */
@@ -16,7 +16,8 @@ public enum LastRows implements SplitRule {
 
     @Override public int[] groups(List<Sample> samples, Rows kind) {
         return kind == Rows.JUDGED || kind == Rows.PROMPTS && this == PROMPT
-                ? PromptGroups.ofIdentical(samples)
+                ? PromptGroups.of(samples, row -> PromptGroups.key(samples.get(row))
+.map(prompt -> List.of(PromptGroups.digest(prompt), prompt.hashCode(), prompt.text().hashCode())))
                 : IntStream.range(0, samples.size()).toArray();
     }
 

@@ -1,6 +1,11 @@
-package dev.hone.train.checkpoint;
+package dev.hone.stored;
 
 import module java.base;
+import tools.jackson.databind.node.ObjectNode;
+import dev.hone.train.checkpoint.StateDict;
+import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.tensor.Tensor;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Column;
@@ -29,14 +34,33 @@ final class FirstFormat {
     /** A completion that can still be selected, with the components of the record that reads it. */
     private record Answer(int prompt, int[] promptIds, int[] ids, double score) {}
 
-    static String name(String tensor) {
+    static Checkpoint converted(Checkpoint stored) {
+        return stored.with(state(stored.state()), wanted -> {
+            Map<String, Tensor> tensors = new LinkedHashMap<>();
+            stored.tensors(name -> wanted.test(name(name))).forEach((name, tensor) -> tensors.put(name(name), tensor));
+            tensors.putAll(records(stored.state()));
+            return tensors;
+        });
+    }
+
+    /** Gives {@code run.json} the current keys. */
+    static void convertRun(ObjectNode run) {
+        ObjectNode settings = run.withObjectProperty("settings");
+        ObjectNode arithmetic = run.putObject("arithmetic");
+        Optional.ofNullable(settings.remove("dtype"))
+                .ifPresent(dtype -> arithmetic.put("dtype", dtype.asString("").toLowerCase(Locale.ROOT)));
+        Optional.ofNullable(settings.remove("steps_per_generation"))
+                .ifPresent(steps -> settings.set("num_mini_batches", steps));
+    }
+
+    private static String name(String tensor) {
         if (tensor.startsWith("beside/")) { return tensor; }
         return COPIES.stream().filter(copy -> tensor.startsWith(copy + ".")).findFirst()
                 .map(copy -> "pass/" + copy + "/" + tensor.substring(copy.length() + 1))
                 .orElse("optimizer/" + tensor);
     }
 
-    static CheckpointState state(CheckpointState stored) {
+    private static CheckpointState state(CheckpointState stored) {
         Map<String, Object> values = new LinkedHashMap<>(stored.values());
         Map<String, Object> pass = new LinkedHashMap<>();
         if (values.remove(MOMENTS) instanceof List<?> moments && moments.size() == 3) {
@@ -63,7 +87,7 @@ final class FirstFormat {
     }
 
     /** Converts state values of format 1 that the current format stores as tensors. */
-    static Map<String, Tensor> records(CheckpointState stored) {
+    private static Map<String, Tensor> records(CheckpointState stored) {
         StateDict source = stored.dict().part(SOURCE);
         StateDict converted = StateDict.NONE;
         if (source.has(ROWS)) {
@@ -160,27 +184,4 @@ final class FirstFormat {
                     "the checkpoint's state.json", "It is damaged: resume from another checkpoint.");
         }
     }
-
-    /**
-     * Converts {@code run.json} to the current keys. Format 1 used other digests for labelled rows, so only their
-     * number of rows remains.
-     */
-    static byte[] run(byte[] json, Path file) {
-        Run run = CheckpointJson.read(json, Run.class, file);
-        Map<String, Object> settings = new LinkedHashMap<>(run.settings);
-        Map<String, Object> arithmetic = Optional.ofNullable(settings.remove("dtype"))
-                .map(dtype -> Map.<String, Object>of("dtype", dtype.toString().toLowerCase(Locale.ROOT)))
-                .orElse(Map.of());
-        Optional.ofNullable(settings.remove("steps_per_generation"))
-                .ifPresent(steps -> settings.put("num_mini_batches", steps));
-        Map<String, Object> content = new LinkedHashMap<>(run.content);
-        if (settings.containsKey("pair_choice")) {
-            content.replaceAll((key, value) -> value.toString().replaceFirst("(?<= rows) \\(sha256 \\w+\\)$", ""));
-        }
-        return CheckpointJson.bytes(Map.of("settings", settings, "data", run.data, "content", content, "arithmetic",
-                arithmetic, "total_steps", run.totalSteps, "microbatch_tokens", run.microbatchTokens));
-    }
-
-    private record Run(Map<String, Object> settings, Map<String, Object> data, Map<String, Object> content,
-            long totalSteps, long microbatchTokens) {}
 }
