@@ -288,7 +288,7 @@ final class DatasetReader {
         Optional<Stored> earlier = stored.find(key, Stored.class);
         earlier.ifPresent(entry -> ratings.adopt(entry.ratings()));
         Schema found = earlier.map(Stored::schema).orElseGet(() -> {
-            Schema detected = detect(rows);
+            Schema detected = withStoredColumns(rows).orElseGet(() -> detect(rows));
             DialogueFormat format = options.dialogueFormat();
             return detected
                     .withDialogues(format == DialogueFormat.AUTO ? DialogueFormat.in(rows, detected.texts()) : format);
@@ -297,9 +297,28 @@ final class DatasetReader {
         return found;
     }
 
-    private Schema detect(List<Row> rows) {
+    /** The schema with the columns that a resumed run has read, if the rows have them and others would be detected. */
+    private Optional<Schema> withStoredColumns(List<Row> rows) {
+        Map<String, String> parts = stored.columns();
+        if (parts.isEmpty()) { return Optional.empty(); }
+        Map<String, String> all = new TreeMap<>(parts);
+        all.putAll(options.columns().parts());
+        for (Columns given : List.of(options.columns(), new Columns(options.columns().demonstrations(), all, options.columns().system()))) {
+            try {
+                Schema found = detect(rows, given);
+                if (parts.entrySet().stream().allMatch(part -> found.reads(part.getKey(), part.getValue()))) { return Optional.of(found); }
+            } catch (DataException otherColumns) {
+                // the usual detection reports it
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Schema detect(List<Row> rows) { return detect(rows, options.columns()); }
+
+    private Schema detect(List<Row> rows, Columns given) {
         SchemaDetector detector = new SchemaDetector(rows);
-        Schema found = anyKind ? detector.any(options.columns()) : detector.detect(options.kind(), options.columns());
+        Schema found = anyKind ? detector.any(given) : detector.detect(options.kind(), given);
         return mixes ? found.withCorrections() : found;
     }
 

@@ -184,7 +184,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         Optional<ReferenceModel> teacher = planned.filter(model -> model.updates() != Updates.CACHED)
                 .map(model -> moving.map(copy -> ReferenceModel.itself(copy.decoder()))
                         .orElseGet(() -> run.frozen(() -> teacher(student))));
-        StepSize size = rows.size(digestsSeparate(student));
+        StepSize size = rows.size();
         StepPlan plan = run.plan(named.writes()
                 ? size.withCompletions(longestPrompt(rows) + named.maxNewTokens(), settings.training().rowsPerStep(),
                         named.numIterations())

@@ -47,18 +47,14 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
                 heldOut.isEmpty() ? heldOut : change.apply(heldOut), sharing);
     }
 
-    /**
-     * @param separate whether to compute digests without shared prompts, to match the checkpoints of models with
-     *     dropout
-     */
-    public StepSize size(boolean separate) {
+    public StepSize size() {
         EpochBatches batches = batches(1, RowColumns.NONE, DataPosition.START, 0);
         Map<String, Object> content = new LinkedHashMap<>();
-        content.put(FIRST_ROWS, digest(batches.first(DIGESTED), separate));
+        content.put(FIRST_ROWS, RowsDigest.of(batches.first(DIGESTED)));
         content.put(order.whole() ? ROWS : ROWS + " of " + settings.training().maxSteps() + " steps",
-                digest(training, separate));
+                RowsDigest.of(training));
         order.mixture().ifPresent(mixture -> content.put("mixture", mixture.identity()));
-        content.put("evaluation rows", heldOut.isEmpty() ? "none" : digest(heldOut, separate));
+        content.put("evaluation rows", heldOut.isEmpty() ? "none" : RowsDigest.of(heldOut));
         return new StepSize(tokens().max().orElse(1), training.stream().map(Example::packed)
                 .flatMapToInt(packed -> IntStream.range(0, packed.sequences()).map(packed::length)).max().orElse(1),
                 largestStep(), batches.stepsPerEpoch(), content, Optional.of(batches.steps()));
@@ -69,10 +65,6 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
     private long largestStep() {
         long most = settings.training().rowsPerStep() + settings.leastRows() - 1; // remaining rows join a step
         return tokens().map(tokens -> -tokens).sorted().limit(most).mapToLong(tokens -> -tokens).sum();
-    }
-
-    private static String digest(List<Example> rows, boolean separate) {
-        return RowsDigest.of(separate ? RowList.map(rows, row -> row.shared(false)) : rows);
     }
 
     private EpochBatches batches(int microbatchTokens, RowColumns columns, DataPosition start, long end) {
@@ -105,7 +97,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
             @Override
             public Result evaluate() { return evaluated(step, rows.batch(0).among(plan.microbatches().ranks())); }
 
-            @Override public String data() { return digest(heldOut, true); }
+            @Override public String data() { return RowsDigest.of(RowList.map(heldOut, row -> row.shared(false))); }
         });
     }
 

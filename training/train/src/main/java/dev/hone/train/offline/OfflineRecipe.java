@@ -14,7 +14,6 @@ import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Recipe;
-import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
@@ -68,15 +67,9 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     final boolean sharesPrompt(boolean possible) { return possible && settings.training().neftuneNoiseAlpha() == 0; }
 
     /** How different rows share their common beginning. */
-    final PrefixSharing sharing(StepPlan plan, Backbone model) {
-        return sharesPrompt(plan.sharesPrefixes()) ? PrefixSharing.training(model) : PrefixSharing.NONE;
+    final PrefixSharing sharing(Backbone model) {
+        return sharesPrompt(true) ? PrefixSharing.training(model) : PrefixSharing.NONE;
     }
-
-    /**
-     * Whether row digests repeat the prompt for each completion. Models with dropout need this to match the digests of
-     * stored runs, even if dropout is off.
-     */
-    protected static boolean digestsSeparate(Backbone model) { return !model.sharesPrefixes(true); }
 
     /** The policy with its rows, for the verdict. */
     protected final Subject subject(Decoder policy) {

@@ -89,7 +89,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
         double share = imitationShare();
         TrainingRows rows = rows(
                 examples -> RowList.map(examples, row -> rewarded(share > 0 ? judged(row) : row, mean, deviation)));
-        StepPlan plan = run.plan(rows.size(digestsSeparate(model.policy())));
+        StepPlan plan = run.plan(rows.size());
         TrainStep step = new SequenceStep<>(new IlqlInputBuilder(model, plan.options()), objective);
         if (share > 0) {
             step = ImitationStep.of(model.policy(), plan.options(), step, step,

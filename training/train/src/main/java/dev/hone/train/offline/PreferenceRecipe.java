@@ -82,7 +82,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         }
         TrainingRows encoded = rows(examples -> rows(examples, needs, shared));
         Optional<FollowingCopy> moving = sync.map(each -> run.own(moving(policy, each)));
-        StepPlan plan = run.plan(encoded.size(digestsSeparate(policy)));
+        StepPlan plan = run.plan(encoded.size());
         TrainingRows rows = needs(Need.DENSITY_RATIO)
                 ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
                 : encoded;

@@ -145,9 +145,9 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         data.trainingSamples().stream().limit(1).forEach(model::warnOfGuess);
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
         TrainingRows rows = rows(evaluated, examples -> RowList.map(examples, row -> kind.row(row, shared)));
-        StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
+        StepPlan plan = run.plan(rows.size());
         PrefixSharing sharing = model.sharesAcrossRows(run.dropout())
-                ? sharing(plan, model.backbone())
+                ? sharing(model.backbone())
                 : PrefixSharing.NONE;
         if (sharing.isOn()) { storeFrozenOutputs(run, model, rows, plan); }
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);

@@ -40,8 +40,8 @@ public final class SftRecipe extends OfflineRecipe<Decoder> {
 
     @Override public Training prepare(Run run, Decoder policy) {
         TrainingRows rows = rows(examples -> examples);
-        StepPlan plan = run.plan(rows.size(false));
-        return rows.with(sharing(plan, policy))
+        StepPlan plan = run.plan(rows.size());
+        return rows.with(sharing(policy))
                 .trainedBy(new TokenStep(policy, objective, plan.options()), plan, RowColumns.NONE, subject(policy));
     }
 }

@@ -101,6 +101,7 @@ final class JobRun implements Run, AutoCloseable {
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens())
                 .withInputs(InputDigests.of(settings.own()));
+        resumption.convert(runIdentity, learner.policy().backbone());
         runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
         resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());
@@ -118,7 +119,7 @@ final class JobRun implements Run, AutoCloseable {
         steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
                 resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
-                runIdentity.sharesPrefixes().orElse(false), memory.stepTokens()));
+                memory.stepTokens()));
         return steps();
     }
 

@@ -1,5 +1,6 @@
 package dev.hone.train.run;
 
+import dev.hone.stored.StoredRun;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.tensor.collective.Collective;
@@ -24,6 +25,7 @@ record OpenedRun<M extends Model>(RunPlan plan, Recipe<M> recipe, CheckpointStor
         // A run that only fits a head takes seconds. Its arithmetic and its memory would hide its few results.
         if (given.totalSteps(1) == 0) { host.listener().quietUntilStart(); }
         CheckpointStore store = resources.add(store(given, host));
+        store.conversion(StoredRun::converted);
         if (given.run().resume()) { host.ranks().sum(0); } // the first rank may just have completed a checkpoint
         Resumption resumption = resources.add(Resumption.open(given, store));
         DTypeChoice arithmetic = RunArithmetic.of(given, resumption.former());

@@ -13,6 +13,9 @@ public final class StoredSchemas {
     /** The key among the data settings of a checkpoint. */
     public static final String KEY = "schemas";
 
+    /** The entry with the column of each part, for files without an entry of their own. */
+    public static final String COLUMNS = "columns";
+
     private final JsonNode earlier;
     private final Map<String, JsonNode> entries = new TreeMap<>();
 
@@ -41,6 +44,12 @@ public final class StoredSchemas {
         } catch (JacksonException damaged) {
             return Optional.empty();
         }
+    }
+
+    /** The columns of the resumed run, by part, if it has no schemas. */
+    public Map<String, String> columns() {
+        return earlier.path(COLUMNS).propertyStream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().asString("")));
     }
 
     public void put(String key, Object entry) { entries.put(key, JsonText.MAPPER.valueToTree(entry)); }
