@@ -55,6 +55,7 @@ class ReleasedRunsTest {
         resume("0714b485/" + name, data, command);
         resume("f3661ea5/" + name, data, command);
         resume("2d411023/" + name, data, command);
+        resume("457f1745/" + name, data, command);
     }
 
     private void resume(String name, String data, String command) throws IOException {
@@ -71,6 +72,7 @@ class ReleasedRunsTest {
                 .toArray(String[]::new));
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err()).contains("resuming after step 2");
+        assertThat(cli.err().lines().filter(line -> line.contains("from an earlier version"))).hasSize(name.matches("(2d411023|457f1745)/.*") ? 0 : 1);
         assertThat(StoredManifest.read(out).method()).isEqualTo(StoredManifest.read(run).method());
         String file = Files.exists(run.resolve("end-model.safetensors"))
                 ? "model.safetensors"
@@ -87,7 +89,7 @@ class ReleasedRunsTest {
 
     @ParameterizedTest
     @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished", "f3661ea5/encoder-finished",
-            "2d411023/encoder-finished"})
+            "2d411023/encoder-finished", "457f1745/encoder-finished"})
     void aClassifierGivesItsStoredScores(String name) throws IOException {
         Path stored = stored(name);
         Path run = stored.resolve(name);

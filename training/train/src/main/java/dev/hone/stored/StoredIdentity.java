@@ -1,6 +1,8 @@
 package dev.hone.stored;
 
 import module java.base;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.model.backbone.Backbone;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.io.Notice;
@@ -34,9 +36,17 @@ public final class StoredIdentity {
      *
      * @param identity its {@code run.json}
      * @param files computes the digests of its data files
-     * @param hasDropout whether its model has a dropout probability above 0, even if the run turns dropout off
+     * @param drops whether the run applies the dropout of its model
      */
-    public record Present(JobSettings job, JsonNode identity, Supplier<List<FileDigest>> files, boolean hasDropout) {}
+    public record Present(JobSettings job, JsonNode identity, Supplier<List<FileDigest>> files, Backbone model, boolean drops) {
+        private boolean hasDropout() { return !model.sharesPrefixes(true); }
+
+        /** Only passes with shared beginnings had today's masks. */
+        private boolean hasOtherMasks() {
+            return drops && hasDropout() && !(model.sharesPrefixes(false) && job.training().neftuneNoiseAlpha() == 0
+                    && StoredRun.method(job.run().earlier().manifest()).name().equals(Supervision.DEMONSTRATIONS.method()));
+        }
+    }
 
     /**
      * @param identity of the checkpoint, with the present digests where the inputs are the same
@@ -62,13 +72,14 @@ public final class StoredIdentity {
         if (checkpoint.format() > WITH_RULES) { return new Converted(identity, false, Optional.empty()); }
         if (!json.has("inputs")) { adoptInputs(identity, now); }
         boolean otherRules = !json.at("/data/token_rules").asString("").equals(TODAYS_RULES);
+        Optional<String> change = otherRules ? Optional.of("tokens, pairs and dropout") : Optional.of("dropout").filter(_ -> now.hasOtherMasks());
         ObjectNode rows = now.identity.path("content").deepCopy().asObject();
         rows.retain(identity.path("content").propertyStream()
                 .filter(each -> DIGEST.matcher(each.getValue().asString("")).find()
                         && !each.getValue().equals(rows.get(each.getKey())))
                 .map(Map.Entry::getKey).toList());
         // For a model with dropout, these formats repeated the prompt of each answer in their digests.
-        if (rows.isEmpty() || !otherRules && !now.hasDropout) { return converted(identity, false, otherRules, ""); }
+        if (rows.isEmpty() || !otherRules && !now.hasDropout()) { return converted(identity, false, change, ""); }
 
         StoredManifest manifest = now.job.run().earlier().manifest();
         boolean recounted = rows.propertyStream()
@@ -81,19 +92,17 @@ public final class StoredIdentity {
                         .equals(files.stream().map(FileDigest::sha256).collect(Collectors.toSet()))
                 : !recounted;
         if (!same || recounted && !otherRules || !hasSameDataSettings(identity, now, manifest)) {
-            return converted(identity, false, otherRules, "");
+            return converted(identity, false, change, "");
         }
         identity.withObjectProperty("content").setAll(rows);
-        return converted(identity, recounted, otherRules, hasFiles
+        return converted(identity, recounted, change, hasFiles
                 ? ""
                 : " Only the number of its rows can be compared: make sure that the data has not changed.");
     }
 
-    private Converted converted(JsonNode identity, boolean recounted, boolean otherRules, String doubt) {
-        String rules = otherRules
-                ? " The run continues with today's tokens, pairs and dropout, so its final weights can differ from"
-                        + " those of an uninterrupted run."
-                : "";
+    private Converted converted(JsonNode identity, boolean recounted, Optional<String> change, String doubt) {
+        String rules = change.map(what -> " The run continues with today's " + what
+                + ", so its final weights can differ from those of an uninterrupted run.").orElse("");
         return new Converted(identity, recounted, Optional.of(rules + doubt).filter(text -> !text.isEmpty()).map(
                 text -> Notice.warning("resume_differs",
                         checkpoint.folder() + " is from an earlier version of Hone." + text.replaceFirst("\\.$", ""))));

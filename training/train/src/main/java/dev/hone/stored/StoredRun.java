@@ -33,7 +33,7 @@ public final class StoredRun {
         return manifest.method().flatMap(Objectives::find).orElseGet(() -> method(manifest.settings().keySet()));
     }
 
-    static Objectives.Entry method(Set<String> stored) {
+    private static Objectives.Entry method(Set<String> stored) {
         return Stream.of(Supervision.values()).map(each -> Objectives.find(each.method()).orElseThrow())
                 .min(Comparator.comparingLong(method -> {
                     List<String> keys = Methods.reader(method).keys();

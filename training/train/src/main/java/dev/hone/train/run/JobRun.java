@@ -101,8 +101,8 @@ final class JobRun implements Run, AutoCloseable {
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens())
                 .withInputs(InputDigests.of(settings.own()));
-        resumption.convert(runIdentity, learner.policy().backbone());
-        runIdentity = resumption.continued(runIdentity, size, listener.notices());
+        resumption.convert(runIdentity, learner.policy().backbone(), learner.dropout());
+ runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
         resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());
         if (ranks.size() > 1) {

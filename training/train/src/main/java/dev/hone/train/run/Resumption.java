@@ -70,9 +70,9 @@ final class Resumption implements AutoCloseable {
     }
 
     /** Makes the stored identity comparable with the present one. */
-    void convert(RunIdentity now, Backbone model) {
+    void convert(RunIdentity now, Backbone model, boolean drops) {
         converted = stored().map(stored -> stored.convertedFor(new StoredIdentity.Present(job, now.tree(),
-                () -> RunStart.digests(job.data()), !model.sharesPrefixes(true)), former().orElseThrow().tree()));
+                () -> RunStart.digests(job.data()), model, drops), former().orElseThrow().tree()));
     }
 
     private boolean isRecounted() { return converted.filter(StoredIdentity.Converted::recounted).isPresent(); }

@@ -74,7 +74,7 @@ class CheckpointFolderTest {
         String whole = Files.readString(file);
         List<String> edits = List.of(whole.replaceFirst("\"sha256\" : \"[0-9a-f]{8}", "\"sha256\" : \"00000000"),
                 whole.replaceFirst("\"bytes\" : ", "\"bytes\" : 1"), whole.replace("\"step\" : 2", "\"step\" : 1"),
-                whole.replace("\"format\" : 2", "\"format\" : 0"), whole.replace("config.json", "../best"),
+                whole.replace("\"format\" : 3", "\"format\" : 0"), whole.replace("config.json", "../best"),
                 whole.replace("state.json", "other.json"), whole.replace("\"bytes\"", "\"size\""),
                 whole.replace("\"files\" : [", "\"files\" : [7, "), "[]", "null", "{}");
         for (String edited : edits) {
@@ -89,9 +89,9 @@ class CheckpointFolderTest {
     @Test
     void aCheckpointOfANewerVersionNamesThatVersion() throws IOException {
         Path file = folder.resolve("checkpoint-2/manifest.json");
-        Files.writeString(file, "{\"format\": 3, \"hone\": \"9.1.0\", \"parts\": []}");
+        Files.writeString(file, "{\"format\": 4, \"hone\": \"9.1.0\", \"parts\": []}");
         assertPassedOver("checkpoint-2");
-        assertThat(warnings.getLast()).contains("checkpoint format 3, expected format 2 or older",
+        assertThat(warnings.getLast()).contains("checkpoint format 4, expected format 3 or older",
                 "written by Hone 9.1.0: resume with that version or a newer one. This is Hone " + HoneVersion.here());
     }
 

@@ -3,11 +3,11 @@ package dev.hone.train.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.stored.StoredRun;
 import dev.hone.config.ConfigReader;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
-import dev.hone.train.legacy.LastRows;
 import dev.hone.train.settings.DataSettings;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +96,6 @@ class SplitDrawTest {
     @Test
     void storedRunsKeepTheLastRows() {
         List<Sample> rows = rows("a", 20, i -> "Text " + i, i -> "label " + i / 5);
-        assertThat(LastRows.PROMPT.during(() -> held(rows, 5))).isEqualTo(rows.subList(15, 20));
+        assertThat(StoredRun.split("PROMPT").during(() -> held(rows, 5))).isEqualTo(rows.subList(15, 20));
     }
 }

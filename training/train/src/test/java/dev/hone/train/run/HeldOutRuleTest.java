@@ -3,16 +3,15 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.stored.StoredRun;
 import dev.hone.testkit.CheckpointFiles;
 import dev.hone.testkit.Golden;
-import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.SplitRule;
 import dev.hone.train.data.TrainingData;
-import dev.hone.train.legacy.LastRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
@@ -63,13 +62,11 @@ class HeldOutRuleTest {
         RunRules fresh = RunRules.of(settings.run().earlier());
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
         CheckpointFiles.writeRun(stored,
-                identity.at(new RunRules(fresh.began(), LastRows.PROMPT, fresh.tokens(), fresh.schemas())).json());
+                identity.at(new RunRules(fresh.began(), StoredRun.split("PROMPT"), fresh.schemas())).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
-        assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
         CheckpointFiles.writeRun(stored, identity.json()); // names no rule
         assertThat(heldOut(settings)).isEqualTo("bc");
         CheckpointFiles.writeRun(stored, identity.at(RunRules.of(settings.run().earlier())).json());
         assertThat(heldOut(settings)).isEqualTo("bc");
-        assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.FIRST);
     }
 }

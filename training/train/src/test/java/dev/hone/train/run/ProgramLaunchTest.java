@@ -8,7 +8,6 @@ import dev.hone.model.StoredManifest;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.testkit.CheckpointFiles;
 import dev.hone.testkit.Golden;
-import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.Methods;
@@ -72,13 +71,13 @@ class ProgramLaunchTest {
     @Test
     void aLaunchReadsTheEarlierRunOnceAndSkipsDamagedFiles() throws IOException {
         Path changed = checkpoint(3);
-        Files.writeString(changed, Files.readString(changed).replace("SECOND", "FOURTH"));
+        Files.writeString(changed, Files.readString(changed).replace("PROMPT", "ROW"));
         Files.writeString(checkpoint(4), "{cut");
-        assertThat(RunRules.of(EarlierRun.in(folder)).tokens()).isEqualTo(TokenRules.LATEST);
+        assertThat(RunRules.of(EarlierRun.in(folder)).split().name()).isEqualTo("DRAW");
         checkpoint(2);
         Files.createDirectory(folder.resolve("checkpoint-6"));
         EarlierRun earlier = EarlierRun.in(folder);
-        assertThat(RunRules.of(earlier).tokens()).isEqualTo(TokenRules.SECOND);
+        assertThat(RunRules.of(earlier).split().name()).isEqualTo("PROMPT");
         assertThat(earlier.classifier()).isEmpty();
         assertThat(earlier.during(() -> EarlierRun.in(folder))).isSameAs(earlier);
     }
@@ -86,6 +85,6 @@ class ProgramLaunchTest {
     /** Returns the run.json of a checkpoint without tensors. */
     private Path checkpoint(int step) throws IOException {
         return CheckpointFiles.writeRun(Files.createDirectory(folder.resolve("checkpoint-" + step)).resolve("run.json"),
-                "{\"data\": {\"token_rules\": \"SECOND\"}}".getBytes(StandardCharsets.UTF_8));
+                "{\"data\": {\"eval_split_by\": \"PROMPT\"}}".getBytes(StandardCharsets.UTF_8));
     }
 }

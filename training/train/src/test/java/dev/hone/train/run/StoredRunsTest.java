@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class StoredRunsTest {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Path STORED = Clone.path("training/train/src/test/resources/stored");
+    static final Path STORED = Clone.path("training/train/src/test/resources/stored");
     /** In one step of these runs, all rewards are tied, so the exact gradient is 0. */
     private static final Set<String> TIED_REWARDS = Set.of("8a667c1c/nash-md-generation",
             "af91cae2/nash-md-generation");
@@ -65,7 +65,7 @@ class StoredRunsTest {
     }
 
     /** The command of the run, with the places that files have now. */
-    private static List<String> words(Path manifest, Path out) {
+    static List<String> words(Path manifest, Path out) {
         List<String> words = new ArrayList<>();
         for (JsonNode word : JSON.readTree(manifest.toFile()).get("command")) {
             String text = word.asString();
@@ -79,13 +79,13 @@ class StoredRunsTest {
         return words;
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) { Files.copy(file, to.resolve(from.relativize(file).toString())); }
         }
     }
 
-    private static void same(Path actual, Path expected) {
+    static void same(Path actual, Path expected) {
         try (SafetensorsFile found = SafetensorsFile.open(actual);
                 SafetensorsFile wanted = SafetensorsFile.open(expected)) {
             assertThat(found.names()).containsExactlyInAnyOrderElementsOf(wanted.names());
