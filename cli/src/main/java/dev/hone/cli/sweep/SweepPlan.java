@@ -110,7 +110,8 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                     requireHeldOut(config, settings);
                     stages.put(new PipelineStage(name, method, section, nothing, List.of(), run.out().resolve(name),
                             Models.names(System.err::println)
-                                    .resuming(StoredManifest.read(run.out().resolve(name)).settingsByWord()).resolve(config)),
+                                    .resuming(StoredManifest.read(run.out().resolve(name)).settingsByWord())
+                                    .resolve(config)),
                             each);
                 } catch (ConfigException refused) {
                     problems.addAll(refused.problems());

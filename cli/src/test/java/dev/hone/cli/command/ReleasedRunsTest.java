@@ -72,7 +72,8 @@ class ReleasedRunsTest {
                 .toArray(String[]::new));
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err()).contains("resuming after step 2");
-        assertThat(cli.err().lines().filter(line -> line.contains("from an earlier version"))).hasSize(name.matches("(2d411023|457f1745)/.*") ? 0 : 1);
+        assertThat(cli.err().lines().filter(line -> line.contains("from an earlier version")))
+                .hasSize(name.matches("(2d411023|457f1745)/.*") ? 0 : 1);
         assertThat(StoredManifest.read(out).method()).isEqualTo(StoredManifest.read(run).method());
         String file = Files.exists(run.resolve("end-model.safetensors"))
                 ? "model.safetensors"

@@ -8,7 +8,6 @@ import tools.jackson.databind.JsonNode;
  * Without them, and for a part that names a folder, the names of the files decide.
  */
 record DataSelection(HubName name, Listing listing) {
-
     private static final String TRAIN = "train";
     private static final Pattern TRAINING = word("train|training");
     /** Limits the list of parts in a message, since some data sets have thousands. */

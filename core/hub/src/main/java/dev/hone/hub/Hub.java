@@ -85,7 +85,9 @@ public final class Hub {
                 .filter(text -> text.startsWith(name.repository() + "@"))
                 .map(text -> Described.of(text.substring(text.indexOf(':') + 1)).name()).flatMap(part -> {
                     Matcher glob = SEVERAL.matcher(part);
-                    return glob.matches() ? Stream.of(glob.group(2).split(",")).map(glob.group(1)::concat) : Stream.of(part);
+                    return glob.matches()
+                            ? Stream.of(glob.group(2).split(",")).map(glob.group(1)::concat)
+                            : Stream.of(part);
                 });
     }
 

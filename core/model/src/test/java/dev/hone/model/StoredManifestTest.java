@@ -34,6 +34,14 @@ class StoredManifestTest {
         assertThat(manifest.digests()).isEqualTo(Map.of("a.jsonl", "ab"));
     }
 
+    @Test
+    void onlyTheSingleValueOfAFlagHasASetting() throws IOException {
+        assertThat(read("""
+                {"command": ["sft", "--data", "org/a", "org/b", "--eval-data", "org/c", "--resume"],
+                 "configuration": {"data": ["a", "b"], "eval_data": ["c"]}}""").settingsByWord())
+                .isEqualTo(Map.of("org/c", List.of("c")));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "{\"command\": [", "[1]", "{\"name\": \"an app\", \"started\": \"today\"}"})
     void aDamagedOrForeignFileDescribesNoRun(String json) throws IOException {

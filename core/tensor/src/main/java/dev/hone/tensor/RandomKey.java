@@ -1,6 +1,5 @@
 package dev.hone.tensor;
 
-import dev.hone.config.Internal;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.bytedeco.pytorch.Generator;
@@ -17,11 +16,9 @@ public final class RandomKey {
     }
 
     private final long seed;
-    private final boolean byGaps;
     private long draws;
 
-    private RandomKey(long seed, long draws, boolean byGaps) {
-        this.byGaps = byGaps;
+    private RandomKey(long seed, long draws) {
         this.seed = seed;
         this.draws = draws;
     }
@@ -30,18 +27,11 @@ public final class RandomKey {
     public static RandomKey of(long... keys) {
         long seed = 0x9E3779B97F4A7C15L;
         for (long key : keys) { seed = mix(seed ^ mix(key + 0x632BE59BD9B4E019L)); }
-        return new RandomKey(seed, 0, false);
+        return new RandomKey(seed, 0);
     }
 
     /** A copy with the same seed and position. */
-    public RandomKey copy() { return new RandomKey(seed, draws, byGaps); }
-
-    /**
-     * A copy that draws dropout masks on the CPU by the gaps between their zeros, which takes one random number for each
-     * zero. The masks have the same distribution, but differ from those that stored runs need.
-     */
-    @Internal
-    public RandomKey withFastDropout() { return new RandomKey(seed, draws, true); }
+    public RandomKey copy() { return new RandomKey(seed, draws); }
 
     /** A seed for random numbers outside libtorch. Counts as a draw. */
     public long nextSeed() { return mix(seed + 0x9E3779B97F4A7C15L * ++draws); }
@@ -65,7 +55,7 @@ public final class RandomKey {
      */
     public Tensor dropout(double probability, Tensor like) {
         Tensor keep = Tensors.empty(like.dtype(), like.device(), like.shape());
-        if (byGaps && probability > 0 && keep.isPlain()) {
+        if (probability > 0 && keep.isPlain()) {
             keep.fill(1 / (1 - probability));
             drop(keep, probability);
             return keep;
@@ -75,7 +65,7 @@ public final class RandomKey {
         return keep;
     }
 
-    /** The gaps between independent zeros have a geometric distribution. */
+    /** Takes one random number for each zero. The gaps between independent zeros have a geometric distribution. */
     private void drop(Tensor keep, double probability) {
         MemorySegment memory = keep.memory();
         long bytes = keep.dtype().bytes();

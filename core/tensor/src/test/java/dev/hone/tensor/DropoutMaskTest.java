@@ -13,7 +13,7 @@ class DropoutMaskTest {
     void zerosDrawnByGapsAreIndependentAndRepeatable(DType dtype, double probability) {
         try (Scope scope = Scope.open()) {
             Tensor like = Tensors.zeros(dtype, 400, 500);
-            RandomKey key = RandomKey.of(3).withFastDropout();
+            RandomKey key = RandomKey.of(3);
             float[] mask = key.copy().dropout(probability, like).toFloats();
             assertThat(key.dropout(probability, like).toFloats()).isEqualTo(mask);
             assertThat(key.dropout(probability, like).toFloats()).isNotEqualTo(mask);

@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.LockFile;
 import dev.hone.config.io.TryParse;
@@ -127,7 +128,7 @@ final class ListedRun {
         Stamp written = Stamp.of(Files.exists(folder.verdict()) ? folder.verdict() : folder.root().resolve(EVALUATION));
         if (!written.equals(judged)) {
             judged = written;
-            verdict = Verdict.read(folder.root());
+            verdict = StoredVerdict.read(folder.root());
         }
         Stamp description = Stamp.of(folder.manifest());
         if (!description.equals(manifest)) {

@@ -35,12 +35,14 @@ final class FirstFormat {
     private record Answer(int prompt, int[] promptIds, int[] ids, double score) {}
 
     static Checkpoint converted(Checkpoint stored) {
-        return stored.with(state(stored.state()), wanted -> {
-            Map<String, Tensor> tensors = new LinkedHashMap<>();
-            stored.tensors(name -> wanted.test(name(name))).forEach((name, tensor) -> tensors.put(name(name), tensor));
-            tensors.putAll(records(stored.state()));
-            return tensors;
-        });
+        return new Checkpoint(stored.folder(), state(stored.state()), stored.model(), stored.optimizer(),
+                stored.format(), wanted -> {
+                    Map<String, Tensor> tensors = new LinkedHashMap<>();
+                    stored.tensors(name -> wanted.test(name(name)))
+                            .forEach((name, tensor) -> tensors.put(name(name), tensor));
+                    tensors.putAll(records(stored.state()));
+                    return tensors;
+                });
     }
 
     /** Gives {@code run.json} the current keys. */
@@ -92,11 +94,11 @@ final class FirstFormat {
         StateDict converted = StateDict.NONE;
         if (source.has(ROWS)) {
             converted = converted.withRecords(SOURCE + "/" + ROWS,
-                    source.parts(ROWS).map(FirstFormat::example).toList());
+                    parts(source, ROWS).map(FirstFormat::example).toList());
         }
         StateDict maker = source.part(MAKER);
         if (maker.has(POOL)) {
-            converted = converted.withRecords(SOURCE + "/" + MAKER + "/" + POOL, maker.parts(POOL)
+            converted = converted.withRecords(SOURCE + "/" + MAKER + "/" + POOL, parts(maker, POOL)
                     .map(answer -> new Answer((int) answer.whole("prompt"), ints(answer, "prompt_ids"),
                             ints(answer, "ids"), answer.number("score")))
                     .toList());
@@ -110,10 +112,10 @@ final class FirstFormat {
                 ints(row, "shared"));
         if (!row.has("prompt_length")) { return new Example(packed); }
         Example example = new Example(packed, (int) row.whole("prompt_length"), Map.of());
-        if (row.lists("reference").findAny().isPresent()) {
-            example = example.with(Column.REFERENCE, row.lists("reference").map(FirstFormat::floats).toList());
+        if (lists(row, "reference").findAny().isPresent()) {
+            example = example.with(Column.REFERENCE, lists(row, "reference").map(FirstFormat::floats).toList());
         }
-        if (row.has("answers")) { return answers(example, row.parts("answers").toList()); }
+        if (row.has("answers")) { return answers(example, parts(row, "answers").toList()); }
         if (row.has("margin")) { example = example.with(Label.MARGIN, List.of(row.number("margin"))); }
         boolean lost = row.has("rival_chosen") && row.number("rival_chosen") == 1;
         return example.with(Label.RIVAL, lost ? List.of(1.0, 0.0) : List.of(0.0, 1.0));
@@ -129,7 +131,7 @@ final class FirstFormat {
                         answers.stream().map(answer -> floats(answer, column.getKey())).toList());
             }
         }
-        List<List<StateDict>> critics = answers.stream().map(answer -> answer.parts("critics").toList()).toList();
+        List<List<StateDict>> critics = answers.stream().map(answer -> parts(answer, "critics").toList()).toList();
         List<Column> values = List.of(Column.VALUE, Column.COST_VALUE);
         List<Column> returns = List.of(Column.RETURN, Column.COST_RETURN);
         for (int c = 0; c < critics.getFirst().size(); c++) {
@@ -140,7 +142,28 @@ final class FirstFormat {
                             critics.stream().map(states -> floats(states.get(critic), "returns")).toList());
         }
         return example.withAllowed(answers.stream().filter(answer -> answer.has("supports"))
-                .flatMap(answer -> supports(answer.text("supports")).stream()).toList());
+                .flatMap(answer -> supports(String.valueOf(answer.values().get("supports"))).stream()).toList());
+    }
+
+    private static Stream<StateDict> parts(StateDict state, String name) {
+        return elements(state, name).map(each -> each.part(name));
+    }
+
+    private static Stream<double[]> lists(StateDict state, String name) {
+        return elements(state, name).map(each -> each.numbers(name));
+    }
+
+    /** A state for each element of a list, which has the element under the name of the list. */
+    private static Stream<StateDict> elements(StateDict state, String name) {
+        if (state.values().get(name) instanceof List<?> list) {
+            return list.stream().map(each -> StateDict.ofValues(Map.of(name, each)));
+        }
+        throw damaged("no list " + name, "a list");
+    }
+
+    private static CheckpointException damaged(String found, String expected) {
+        return CheckpointException.of(found, expected, "the checkpoint's state.json",
+                "It is damaged: resume from another checkpoint.");
     }
 
     private static int[] ints(StateDict row, String name) {
@@ -179,9 +202,7 @@ final class FirstFormat {
             }
             return supports;
         } catch (IOException | IllegalArgumentException e) {
-            throw CheckpointException.of("token sets that cannot be read (" + e + ")",
-                    "the token sets of a completion",
-                    "the checkpoint's state.json", "It is damaged: resume from another checkpoint.");
+            throw damaged("token sets that cannot be read (" + e + ")", "the token sets of a completion");
         }
     }
 }

@@ -17,7 +17,8 @@ enum LastRows implements SplitRule {
     @Override public int[] groups(List<Sample> samples, Rows kind) {
         return kind == Rows.JUDGED || kind == Rows.PROMPTS && this == PROMPT
                 ? PromptGroups.of(samples, row -> PromptGroups.key(samples.get(row))
-.map(prompt -> List.of(UUID.nameUUIDFromBytes(prompt.text().getBytes(StandardCharsets.UTF_8)), prompt.hashCode())))
+                        .map(prompt -> List.of(UUID.nameUUIDFromBytes(prompt.text().getBytes(StandardCharsets.UTF_8)),
+                                prompt.hashCode())))
                 : IntStream.range(0, samples.size()).toArray();
     }
 

@@ -38,13 +38,15 @@ public final class StoredIdentity {
      * @param files computes the digests of its data files
      * @param drops whether the run applies the dropout of its model
      */
-    public record Present(JobSettings job, JsonNode identity, Supplier<List<FileDigest>> files, Backbone model, boolean drops) {
+    public record Present(JobSettings job, JsonNode identity, Supplier<List<FileDigest>> files, Backbone model,
+            boolean drops) {
         private boolean hasDropout() { return !model.sharesPrefixes(true); }
 
         /** Only passes with shared beginnings had today's masks. */
         private boolean hasOtherMasks() {
             return drops && hasDropout() && !(model.sharesPrefixes(false) && job.training().neftuneNoiseAlpha() == 0
-                    && StoredRun.method(job.run().earlier().manifest()).name().equals(Supervision.DEMONSTRATIONS.method()));
+                    && StoredRun.method(job.run().earlier().manifest()).name()
+                            .equals(Supervision.DEMONSTRATIONS.method()));
         }
     }
 
@@ -72,7 +74,9 @@ public final class StoredIdentity {
         if (checkpoint.format() > WITH_RULES) { return new Converted(identity, false, Optional.empty()); }
         if (!json.has("inputs")) { adoptInputs(identity, now); }
         boolean otherRules = !json.at("/data/token_rules").asString("").equals(TODAYS_RULES);
-        Optional<String> change = otherRules ? Optional.of("tokens, pairs and dropout") : Optional.of("dropout").filter(_ -> now.hasOtherMasks());
+        Optional<String> change = otherRules
+                ? Optional.of("tokens, pairs and dropout")
+                : Optional.of("dropout").filter(_ -> now.hasOtherMasks());
         ObjectNode rows = now.identity.path("content").deepCopy().asObject();
         rows.retain(identity.path("content").propertyStream()
                 .filter(each -> DIGEST.matcher(each.getValue().asString("")).find()
@@ -139,5 +143,7 @@ public final class StoredIdentity {
         return withoutFolders(value).equals(withoutFolders(other));
     }
 
-    private static String withoutFolders(String value) { return FOLDERS.matcher(value.replace("\"", "")).replaceAll(""); }
+    private static String withoutFolders(String value) {
+        return FOLDERS.matcher(value.replace("\"", "")).replaceAll("");
+    }
 }

@@ -303,10 +303,13 @@ final class DatasetReader {
         if (parts.isEmpty()) { return Optional.empty(); }
         Map<String, String> all = new TreeMap<>(parts);
         all.putAll(options.columns().parts());
-        for (Columns given : List.of(options.columns(), new Columns(options.columns().demonstrations(), all, options.columns().system()))) {
+        for (Columns given : List.of(options.columns(),
+                new Columns(options.columns().demonstrations(), all, options.columns().system()))) {
             try {
                 Schema found = detect(rows, given);
-                if (parts.entrySet().stream().allMatch(part -> found.reads(part.getKey(), part.getValue()))) { return Optional.of(found); }
+                if (parts.entrySet().stream().allMatch(part -> found.reads(part.getKey(), part.getValue()))) {
+                    return Optional.of(found);
+                }
             } catch (DataException otherColumns) {
                 // the usual detection reports it
             }

@@ -103,7 +103,8 @@ public final class PipelinePlan {
         requireColumns(selection);
         if (downloads(Setting.Names.DATASET)) {
             stages.replaceAll(stage -> stage
-                    .with(hub.resuming(StoredManifest.read(stage.folder()).settingsByWord()).resolveData(stage.config())));
+                    .with(hub.resuming(StoredManifest.read(stage.folder()).settingsByWord())
+                            .resolveData(stage.config())));
             requireColumns(selection);
         }
         stages.replaceAll(stage -> stage.with(hub.resolve(stage.config())));

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.config.Config;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.TryParse;
@@ -60,7 +61,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
 
     /** Whether a training has saved its model, but has not completed its verdict. */
     public boolean lacksCheck() {
-        return makesModel() && Verdict.read(folder).filter(Verdict::isUnfinished).isPresent();
+        return makesModel() && StoredVerdict.read(folder).filter(Verdict::isUnfinished).isPresent();
     }
 
     public PipelineStage with(Config other) {

@@ -1,12 +1,12 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.model.AdapterFolder;
-import dev.hone.tensor.Tensor;
+import dev.hone.tensor.safetensors.TensorInfo;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.Tensor;
+import dev.hone.model.AdapterFolder;
 import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.tensor.safetensors.SafetensorsFile;
-import dev.hone.tensor.safetensors.TensorInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,26 +15,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param model the trained weights by name: the adapter's if the run trains an adapter, otherwise the model's
  * @param optimizer all other tensors of the run's state; one file per rank if the state is sharded
- * @param format version of the file format; the methods of this record convert older formats to the current names
+ * @param format version of the file format, for the package that converts it
+ * @param reader see {@link #tensors}
  */
 public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile model, List<SafetensorsFile> optimizer,
-        long format) implements AutoCloseable {
+        long format, Function<Predicate<String>, Map<String, Tensor>> reader) implements AutoCloseable {
     /** Settings and data that determine the result of the run. */
     public static final String RUN = "run.json";
     static final String MANIFEST = "manifest.json";
     static final String OPTIMIZER = "optimizer.safetensors";
     static final String STATE = "state.json";
-    static final int FORMAT = 2;
+    static final int FORMAT = 3;
     private static final Pattern OPTIMIZERS = Pattern.compile("optimizer(-rank-\\d+)?\\.safetensors");
     private static final String MODEL = "model.safetensors";
     /** Reserved names, not allowed for extra files. */
     static final List<String> RESERVED = List.of(MODEL, AdapterFolder.WEIGHTS, OPTIMIZER, STATE, MANIFEST);
     private static final String ADVICE = "The checkpoint is damaged or was edited: use another one.";
-
-    /** Creates a checkpoint in the current format. */
-    public Checkpoint(Path folder, CheckpointState state, SafetensorsFile model, List<SafetensorsFile> optimizer) {
-        this(folder, state, model, optimizer, FORMAT);
-    }
 
     /**
      * Content of {@code manifest.json}, which is written last.
@@ -100,8 +96,9 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
         try {
             open.add(tensors(folder.resolve(weights(names))));
             optimizer.forEach(file -> open.add(tensors(folder.resolve(file))));
-            return new Checkpoint(folder, manifest.format == FirstFormat.FORMAT ? FirstFormat.state(state) : state,
-                    open.getFirst(), List.copyOf(open.subList(1, open.size())), manifest.format);
+            List<SafetensorsFile> parts = List.copyOf(open.subList(1, open.size()));
+            return new Checkpoint(folder, state, open.getFirst(), parts, manifest.format,
+                    wanted -> copies(parts, wanted));
         } catch (CheckpointException e) {
             open.forEach(SafetensorsFile::close);
             throw e;
@@ -119,15 +116,26 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
         return content(folder.resolve(RUN));
     }
 
+    /** @throws CheckpointException if a newer version of Hone has written the checkpoint. A damaged one passes. */
+    public static void requireNotNewer(Path folder) {
+        Path file = folder.resolve(MANIFEST);
+        CheckpointJson.readIfValid(file, Writer.class).filter(writer -> writer.format > FORMAT)
+                .ifPresent(writer -> {
+                    throw unknownFormat(writer, file);
+                });
+    }
+
+    private static CheckpointException unknownFormat(Writer writer, Path file) {
+        return CheckpointException.of("checkpoint format " + writer.format, "format " + FORMAT + " or older", file,
+                writer.hone.map(version -> "It was written by Hone " + version + ": resume with that version or a"
+                        + " newer one. This is Hone " + HoneVersion.here() + ".")
+                        .orElse("It was written by another version of Hone: resume with that one."));
+    }
+
     private static Manifest manifest(Path folder) {
         Path file = folder.resolve(MANIFEST);
         Writer writer = read(file, Writer.class);
-        if (writer.format < FirstFormat.FORMAT || writer.format > FORMAT) {
-            throw CheckpointException.of("checkpoint format " + writer.format, "format " + FORMAT + " or older", file,
-                    writer.hone.map(version -> "It was written by Hone " + version + ": resume with that version or a"
-                            + " newer one. This is Hone " + HoneVersion.here() + ".")
-                            .orElse("It was written by another version of Hone: resume with that one."));
-        }
+        if (writer.format < 1 || writer.format > FORMAT) { throw unknownFormat(writer, file); }
         Manifest manifest = read(file, Manifest.class);
         List<String> names = manifest.files.stream().map(Entry::name).toList();
         if (!names.stream().allMatch(Checkpoint::plain)) {
@@ -174,23 +182,20 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     }
 
     /**
-     * Copies all tensors except the weights into the open scope, with their names in the current format.
+     * Copies all tensors except the weights into the open scope.
      *
      * @param wanted selects tensors by name
      */
-    public Map<String, Tensor> tensors(Predicate<String> wanted) {
-        boolean first = format == FirstFormat.FORMAT;
+    public Map<String, Tensor> tensors(Predicate<String> wanted) { return reader.apply(wanted); }
+
+    private static Map<String, Tensor> copies(List<SafetensorsFile> files, Predicate<String> wanted) {
         Map<String, Tensor> tensors = new LinkedHashMap<>();
-        for (SafetensorsFile file : optimizer) {
-            for (String stored : file.names()) {
-                String name = first ? FirstFormat.name(stored) : stored;
-                if (wanted.test(name)) {
-                    TensorInfo info = file.info(stored);
-                    tensors.put(name, Tensors.copyOf(file.data(stored), info.dtype(), info.shape()));
-                }
+        for (SafetensorsFile file : files) {
+            for (String name : file.names().stream().filter(wanted).toList()) {
+                TensorInfo info = file.info(name);
+                tensors.put(name, Tensors.copyOf(file.data(name), info.dtype(), info.shape()));
             }
         }
-        if (first) { tensors.putAll(FirstFormat.records(read(folder.resolve(STATE), CheckpointState.class))); }
         return tensors;
     }
 
@@ -199,13 +204,7 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
      *
      * @throws CheckpointException if the checkpoint has no file with this name
      */
-    public <R extends Record> R file(String name, Class<R> type) {
-        Path file = folder.resolve(name);
-        boolean converted = format == FirstFormat.FORMAT && name.equals(RUN);
-        return CheckpointJson.read(converted ? FirstFormat.run(file(name), file) : file(name), type, file);
-    }
-
-    byte[] file(String name) {
+    public byte[] file(String name) {
         Path file = folder.resolve(name);
         if (!plain(name) || !Files.isRegularFile(file)) {
             throw CheckpointException.of("no file '" + name + "'", "a file that was saved with the checkpoint", folder,

@@ -40,6 +40,7 @@ public final class CheckpointStore implements AutoCloseable {
     private boolean closed;
     private long saves;
     private volatile Layout layout = weights -> weights;
+    private UnaryOperator<Checkpoint> conversion = UnaryOperator.identity();
 
     /** Arranges the copied tensors as the files of a model folder. Its methods run on the background thread. */
     public interface Layout {
@@ -119,6 +120,9 @@ public final class CheckpointStore implements AutoCloseable {
     /** Sets the layout of later checkpoints. By default the weights are written as they are given. */
     @Internal
     public void layout(Layout chosen) { layout = chosen; }
+
+    /** Sets the function through which each checkpoint passes when it is opened. */
+    public void conversion(UnaryOperator<Checkpoint> chosen) { conversion = chosen; }
 
     /** Returns whether this store writes checkpoints. */
     public boolean writes() { return writes; }
@@ -323,7 +327,7 @@ public final class CheckpointStore implements AutoCloseable {
      */
     public synchronized Optional<Checkpoint> newestGood() {
         awaitFlight();
-        Optional<Checkpoint> found = folder.newestGood();
+        Optional<Checkpoint> found = folder.newestGood().map(conversion);
         long good = found.map(checkpoint -> checkpoint.state().step()).orElse(-1L);
         folder.steps().stream().filter(step -> step > good).forEach(broken::add);
         // A process killed after renaming a checkpoint leaves the previous name in the file best.
@@ -340,13 +344,13 @@ public final class CheckpointStore implements AutoCloseable {
      */
     public synchronized Optional<Checkpoint> goodUpTo(long step) {
         awaitFlight();
-        return folder.goodUpTo(step);
+        return folder.goodUpTo(step).map(conversion);
     }
 
     /** Opens the best checkpoint; see {@link CheckpointFolder#best}. */
     public synchronized Optional<Checkpoint> best() {
         awaitFlight();
-        return folder.best();
+        return folder.best().map(conversion);
     }
 
     /**

@@ -58,7 +58,7 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
     private static <T> Stream<T> intact(Supplier<T> reader) {
         try {
             return Stream.of(reader.get());
-        } catch (JacksonException | CheckpointException | ModelException 
+        } catch (JacksonException | CheckpointException | ModelException
                 | IllegalArgumentException damaged) {
             return Stream.empty();
         }

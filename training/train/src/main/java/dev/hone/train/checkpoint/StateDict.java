@@ -101,26 +101,6 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         throw missing("no numbers " + name);
     }
 
-    /** Returns a list of maps. */
-    Stream<StateDict> parts(String name) {
-        return list(name).map(each -> {
-            if (!(each instanceof Map<?, ?> map)) { throw missing("'" + each + "' instead of a map in " + name); }
-            return ofValues(Map.of(name, map)).part(name);
-        });
-    }
-
-    /** Returns a list of number lists. */
-    Stream<double[]> lists(String name) {
-        return list(name).map(each -> ofValues(Map.of(name, each)).numbers(name));
-    }
-
-    private Stream<?> list(String name) {
-        if (values.get(name) instanceof List<?> list) { return list.stream(); }
-        throw missing("no list " + name);
-    }
-
-    String text(String name) { return String.valueOf(values.get(name)); }
-
     /** Converts a value to a number. NaN and infinities are strings in JSON. */
     private static double number(Object value) {
         if (value instanceof Number number) { return number.doubleValue(); }

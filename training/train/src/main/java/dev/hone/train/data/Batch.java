@@ -81,8 +81,7 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
 
     /** The random source of dropout and noise in a micro-batch. */
     public RandomKey randomness(long seed, long step, int microbatch) {
-        RandomKey key = RandomKey.of(seed, step, (long) microbatch * context.size() + context.rank());
-        return sharing.isOn() ? key.withFastDropout() : key; // stored runs without sharing keep their masks
+        return RandomKey.of(seed, step, (long) microbatch * context.size() + context.rank());
     }
 
     /**

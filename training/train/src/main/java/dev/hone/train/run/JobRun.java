@@ -102,7 +102,7 @@ final class JobRun implements Run, AutoCloseable {
                 settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens())
                 .withInputs(InputDigests.of(settings.own()));
         resumption.convert(runIdentity, learner.policy().backbone(), learner.dropout());
- runIdentity = resumption.continued(runIdentity, size, listener.notices());
+        runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
         resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());
         if (ranks.size() > 1) {
@@ -119,7 +119,7 @@ final class JobRun implements Run, AutoCloseable {
         steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
                 resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
-                memory.stepTokens()));
+                true, memory.stepTokens()));
         return steps();
     }
 

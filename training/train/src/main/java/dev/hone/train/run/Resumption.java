@@ -65,7 +65,8 @@ final class Resumption implements AutoCloseable {
     }
 
     private Optional<StoredIdentity> stored() {
-        return checkpoint.filter(former -> !settings.resumeAnyway() || Files.exists(former.folder().resolve(RunIdentity.FILE)))
+        return checkpoint
+                .filter(former -> !settings.resumeAnyway() || Files.exists(former.folder().resolve(RunIdentity.FILE)))
                 .map(StoredIdentity::new);
     }
 
@@ -141,7 +142,8 @@ final class Resumption implements AutoCloseable {
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {
         List<String> differences = now.differences(
                 former.withPathsOf(now));
-        if (!differences.isEmpty() || isRecounted() || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
+        if (!differences.isEmpty() || isRecounted()
+                || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
             return differences;
         }
         return List.of("max_steps or num_train_epochs: found " + now.totalSteps() + " steps in total, expected "

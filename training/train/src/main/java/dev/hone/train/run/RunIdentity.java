@@ -138,7 +138,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity withInputs(Map<String, String> digests) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens, date, 
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens, date,
                 position, Optional.of(digests));
     }
 
@@ -146,9 +146,11 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     RunIdentity withPathsOf(RunIdentity now) {
         Map<String, Object> moved = new LinkedHashMap<>(settings);
         now.inputs.orElse(Map.of()).forEach((key, digest) -> {
-            if (digest.equals(inputs.orElse(Map.of()).get(key))) { moved.replace(key, now.settings.getOrDefault(key, "")); }
+            if (digest.equals(inputs.orElse(Map.of()).get(key))) {
+                moved.replace(key, now.settings.getOrDefault(key, ""));
+            }
         });
-        return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date, 
+        return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date,
                 position, inputs);
     }
 

@@ -32,7 +32,8 @@ public final class DataCheck {
 
     /** Like {@link Hub#resolve(Config)}, but fetches and checks the data before it fetches a model. */
     public static Config resolve(Config config, Hub given) {
-        Hub hub = config.find(RunSettings.class).map(run -> given.resuming(run.earlier().manifest().settingsByWord())).orElse(given);
+        Hub hub = config.find(RunSettings.class).map(run -> given.resuming(run.earlier().manifest().settingsByWord()))
+                .orElse(given);
         Stream<String> models = names(config, kind -> kind != Setting.Names.DATASET && kind != Setting.Names.OTHER);
         if (models.noneMatch(Hub::isRemote)) { return hub.resolve(config); }
         Config withData = hub.resolveData(config);

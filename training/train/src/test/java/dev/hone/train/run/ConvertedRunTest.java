@@ -30,6 +30,7 @@ class ConvertedRunTest {
 
     @TempDir
     Path folder;
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private Path stored = Path.of("");
 
     private Path out() { return folder.resolve("out"); }
@@ -47,10 +48,10 @@ class ConvertedRunTest {
             if (place >= 0) { words.subList(place, place + 2).clear(); }
             words.addAll(List.of(flags[i].toString(), flags[i + 1].toString()));
         }
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        output.reset();
         Recipes.job(Methods.settings(words.getFirst(), words.subList(1, words.size())),
-                new TrainingJob.RunContext(List.of(), new PrintStream(told, true), stop)).run();
-        return told.toString();
+                new TrainingJob.RunContext(List.of(), new PrintStream(output, true), stop)).run();
+        return output.toString();
     }
 
     private String resume(Object... flags) { return resume(() -> false, flags); }
@@ -71,11 +72,14 @@ class ConvertedRunTest {
                 .forEach(entry -> entry.asObject().put("bytes", digest.bytes()).put("sha256", digest.sha256())));
     }
 
-    private void hasOtherTokens() { editRun(run -> run.withObjectProperty("content").put("training rows", OTHER_TOKENS)); }
+    private void hasOtherTokens() {
+        editRun(run -> run.withObjectProperty("content").put("training rows", OTHER_TOKENS));
+    }
 
     private static Map<Path, String> files(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(Files::isRegularFile).collect(Collectors.toMap(file -> file, file -> FileDigest.of(file).sha256()));
+            return files.filter(Files::isRegularFile)
+                    .collect(Collectors.toMap(file -> file, file -> FileDigest.of(file).sha256()));
         }
     }
 
@@ -90,8 +94,10 @@ class ConvertedRunTest {
         copy("8a667c1c/grpo-generation");
         Map<Path, String> before = files(out());
         setWritable(out(), false);
-        try (Checkpoint checkpoint = StoredRun.converted(Checkpoint.open(out().resolve("checkpoint-1"))); Scope _ = Scope.open()) {
-            assertThat(checkpoint.tensors(_ -> true).keySet()).contains("source/rows").anyMatch(name -> name.startsWith("optimizer/"));
+        try (Checkpoint checkpoint = StoredRun.converted(Checkpoint.open(out().resolve("checkpoint-1")));
+                Scope _ = Scope.open()) {
+            assertThat(checkpoint.tensors(_ -> true).keySet()).contains("source/rows")
+                    .anyMatch(name -> name.startsWith("optimizer/"));
             assertThat(new StoredIdentity(checkpoint).json().at("/arithmetic/dtype").asString()).isEqualTo("fp32");
             assertThat(StoredRun.identity(EarlierRun.in(out())).orElseThrow().has("date")).isTrue();
         } finally {
@@ -108,7 +114,7 @@ class ConvertedRunTest {
         Map<Path, String> old = files(out().resolve("checkpoint-2"));
         assertThat(resume(() -> true)).containsOnlyOnce(NOTICE);
         assertThat(out().resolve("checkpoint-3/run.json")).content().doesNotContain("token_rules");
-        if (killedBeforeCheckpoint) { RunFiles.removeCheckpoint(out().resolve("checkpoint-3")); }
+        if (killedBeforeCheckpoint) { Files.move(out().resolve("checkpoint-3"), folder.resolve("lost")); }
 
         String told = resume();
         assertThat(told).contains("resuming after step " + (killedBeforeCheckpoint ? 2 : 3));
@@ -128,7 +134,8 @@ class ConvertedRunTest {
     @Test
     void theSameFilesContinueWithAnotherNumberOfRows() throws IOException {
         copy("6fde07b1/sft");
-        editRun(run -> run.put("total_steps", 6).withObjectProperty("content").put("training rows", OTHER_TOKENS.replace("16", "24")));
+        editRun(run -> run.put("total_steps", 6).withObjectProperty("content").put("training rows",
+                OTHER_TOKENS.replace("16", "24")));
         assertThat(resume()).containsOnlyOnce(NOTICE).contains("resuming after step 2");
     }
 
@@ -156,7 +163,8 @@ class ConvertedRunTest {
     void aRunKeepsTheColumnsThatItsManifestDescribes() throws IOException {
         copy("6fde07b1/dpo");
         Path data = Files.writeString(folder.resolve("capital-pairs.jsonl"),
-                Files.readString(StoredRunsTest.STORED.resolve("capital-pairs.jsonl")).replace("\"prompt\"", "\"prompt\": \"?\", \"asked\""));
+                Files.readString(StoredRunsTest.STORED.resolve("capital-pairs.jsonl")).replace("\"prompt\"",
+                        "\"prompt\": \"?\", \"asked\""));
         edit(out().resolve("manifest.json"), manifest -> manifest
                 .put("schema", "preference pair (chosen, rejected, prompt = asked); not used: prompt")
                 .withObject("/data/0").put("sha256", FileDigest.of(data).sha256()));
@@ -170,7 +178,8 @@ class ConvertedRunTest {
         Path newer = Files.writeString(Files.createDirectory(out().resolve("checkpoint-4")).resolve("manifest.json"),
                 "{\"format\": 99, \"hone\": \"9.1.0\"}");
         Map<Path, String> before = files(out());
-        assertThatThrownBy(this::resume).isInstanceOf(CheckpointException.class).hasMessageContainingAll(newer.toString(), "9.1.0");
+        assertThatThrownBy(this::resume).isInstanceOf(CheckpointException.class)
+                .hasMessageContainingAll(newer.toString(), "9.1.0");
         assertThat(files(out())).isEqualTo(before);
     }
 
@@ -180,7 +189,8 @@ class ConvertedRunTest {
         copy("8a667c1c/sft");
         Path damaged = Files.writeString(out().resolve("checkpoint-2").resolve(name), "{");
         Map<Path, String> before = files(out());
-        assertThatThrownBy(this::resume).isInstanceOf(CheckpointException.class).hasMessageContaining(damaged.toString());
+        assertThatThrownBy(this::resume).isInstanceOf(CheckpointException.class);
+        assertThat(output.toString()).contains(damaged.toString());
         assertThat(files(out())).isEqualTo(before);
     }
 }

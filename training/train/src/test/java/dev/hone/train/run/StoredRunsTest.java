@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Floats;
@@ -17,7 +18,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs of released versions go on from their checkpoints and end with the weights of the unbroken run. Each folder of the
+ * Runs of released versions go on from their checkpoints and end with the weights of the unbroken run, or near them if they
+ * get other dropout masks. Each folder of the
  * resource {@code stored} is {@code COMMIT/METHOD}; those called {@code METHOD-generation} were stopped in the middle of a
  * generation. Most runs on rewards have a constant reward; in {@code METHOD-learning} the weights change.
  */
@@ -52,6 +54,13 @@ class StoredRunsTest {
                 new TrainingJob.RunContext(List.of(), new PrintStream(told, true), () -> false)).run();
         assertThat(summary.end()).isEqualTo(RunLoop.End.FINISHED);
         assertThat(told.toString()).contains("resuming after step");
+        if (run.matches("(8a667c1c|af91cae2|657a36ff|6fde07b1)/q?lora")) { // they continue with today's dropout masks
+            assertThat(told.toString()).containsOnlyOnce("continues with today's tokens, pairs and dropout");
+            Path end = stored.resolve("end-" + AdapterFolder.WEIGHTS);
+            assertThat(distance(out.resolve("model").resolve(AdapterFolder.WEIGHTS), end))
+                    .isLessThan(distance(stored.resolve("checkpoint-2").resolve(AdapterFolder.WEIGHTS), end) / 4);
+            return;
+        }
         // Adam turns a gradient of mere rounding errors into a whole step, which then differs between processors.
         assumeFalse(TIED_REWARDS.contains(run) && Files.readAllLines(out.resolve("metrics.jsonl")).stream()
                 .map(line -> JSON.readTree(line).path("grad_norm").asDouble(0))
@@ -82,6 +91,19 @@ class StoredRunsTest {
     static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) { Files.copy(file, to.resolve(from.relativize(file).toString())); }
+        }
+    }
+
+    /** The Euclidean distance between the weights in two files. */
+    private static double distance(Path one, Path other) {
+        try (SafetensorsFile first = SafetensorsFile.open(one); SafetensorsFile second = SafetensorsFile.open(other)) {
+            double squares = 0;
+            for (String name : second.names()) {
+                float[] a = first.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
+                float[] b = second.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
+                squares += IntStream.range(0, a.length).mapToDouble(i -> Math.pow(a[i] - b[i], 2)).sum();
+            }
+            return Math.sqrt(squares);
         }
     }
 

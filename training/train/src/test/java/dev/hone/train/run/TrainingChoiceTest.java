@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.model.StoredManifest;
+import dev.hone.stored.StoredRun;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
@@ -16,7 +20,6 @@ import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
-import dev.hone.train.legacy.UnnamedMethod;
 import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
@@ -169,7 +172,9 @@ class TrainingChoiceTest {
     @EnumSource(Supervision.class)
     void theKeysOfAProgramsRunTellItsMethod(Supervision supervision) {
         List<String> keys = Methods.reader(Objectives.find(supervision.method()).orElseThrow()).keys();
-        assertThat(UnnamedMethod.of(Set.copyOf(keys)).name()).isEqualTo(supervision.method());
+        RunFiles.replace(folder.resolve(StoredManifest.FILE), CheckpointJson
+                .bytes(Map.of("configuration", keys.stream().collect(Collectors.toMap(key -> key, _ -> 1)))));
+        assertThat(StoredRun.method(StoredManifest.read(folder)).name()).isEqualTo(supervision.method());
     }
 
     @ParameterizedTest
