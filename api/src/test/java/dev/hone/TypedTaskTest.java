@@ -104,18 +104,18 @@ class TypedTaskTest {
         }
     }
 
+    /** An untrained model rarely closes a string. A note with empty strings would fit the limit. */
     @Test
-    void theAnswerOfAnUntrainedModelFitsTheType() {
-        record Note(String text, List<Byte> marks, LocalDate day) {}
+    void anAnswerThatDoesNotEndIsRefusedInsteadOfShortened() {
+        record Note(String a, String b, String c, List<String> d) {}
+        record Day(LocalDate day, boolean free) {}
         Trained barely = Tiny.steps(1, Hone.sft(Tiny.MODEL), folder).data(Tiny.demonstrations(2)).run();
         try (var model = Hone.open(barely)) {
-            for (int seed = 0; seed < 3; seed++) {
-                ReplyOptions options = ReplyOptions.DEFAULT.withTemperature(1).withSeed(seed).withMaxTokens(100);
-                assertThat(model.answer(ChatRequest.of("Hi").with(options), Note.class).text()).hasSizeLessThan(1000);
-            }
-            assertThatThrownBy(
-                    () -> model.answer(ChatRequest.of("Hi").with(ReplyOptions.DEFAULT.withMaxTokens(3)), Note.class))
-                    .isInstanceOf(DataException.class).hasMessageContaining("withMaxTokens");
+            ChatRequest request = ChatRequest.of("Hi")
+                    .with(ReplyOptions.DEFAULT.withTemperature(1).withSeed(1).withMaxTokens(60));
+            assertThat(model.answer(request, Day.class).day()).isNotNull();
+            assertThatThrownBy(() -> model.answer(request, Note.class)).isInstanceOf(DataException.class)
+                    .hasMessageContainingAll("did not end", "withMaxTokens");
         }
     }
 

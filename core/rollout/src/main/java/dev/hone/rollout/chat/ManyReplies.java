@@ -1,11 +1,8 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
-import dev.hone.config.io.Log;
-import dev.hone.config.io.Notice;
 import dev.hone.rollout.QueueFullException;
 import dev.hone.rollout.constraint.AnswerType;
-import dev.hone.rollout.constraint.Grammar;
 import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -14,8 +11,6 @@ import dev.hone.text.Message;
 final class ManyReplies {
     /** Requests of one call in the engine. This many fill its batch, and leave other callers their turn. */
     private static final int AT_ONCE = 128;
-    /** Limits for the strings of a typed answer. The next one applies if the answer does not end. */
-    private static final List<Integer> STRING_LIMITS = List.of(Grammar.ANY, 256, 16, 0);
 
     private final LocalModel model;
     private final List<ChatRequest> requests;
@@ -38,8 +33,7 @@ final class ManyReplies {
 
     List<String> texts() {
         Map<Integer, String> texts = new TreeMap<>();
-        answer(IntStream.range(0, requests.size()).boxed().toList(), requests::get,
-                (index, reply) -> texts.put(index, reply.text()));
+        answer(requests::get, (index, reply) -> texts.put(index, reply.text()));
         return List.copyOf(texts.values());
     }
 
@@ -49,34 +43,25 @@ final class ManyReplies {
         IntFunction<AnswerType<T>> types = index -> byAdapter.computeIfAbsent(requests.get(index).options().adapter(),
                 adapter -> type.apply(model.trainedAnswers(adapter)));
         Map<Integer, T> values = new TreeMap<>();
-        List<Integer> open = IntStream.range(0, requests.size()).boxed().toList();
-        for (int limit : STRING_LIMITS) {
-            Map<AnswerType<T>, TextFormat> formats = new IdentityHashMap<>();
-            answer(open, index -> constrained(requests.get(index), types.apply(index), limit, formats),
-                    (index, reply) -> {
-                        AnswerType<T> answer = types.apply(index);
-                        if (reply.end() == Reply.End.LENGTH && !answer.type().equals(String.class)) { return; }
-                        if (limit != Grammar.ANY) {
-                            Log.notice(Notice.warning("truncated",
-                                    place(index) + "the answer did not end, so the strings of this "
-                                            + answer + " were limited to " + limit
-                                            + " characters, and its lists were shortened"));
-                        }
-                        values.put(index, parse(index, answer, reply));
-                    });
-            open = open.stream().filter(index -> !values.containsKey(index)).toList();
-            if (open.isEmpty()) { return List.copyOf(values.values()); }
-        }
-        throw new DataException(place(open.getFirst()) + "no " + types.apply(open.getFirst())
-                + " fits the length limit of the reply: raise it with withMaxTokens, or send a shorter prompt");
+        Map<AnswerType<T>, TextFormat> formats = new IdentityHashMap<>();
+        answer(index -> constrained(requests.get(index), types.apply(index), formats), (index, reply) -> {
+            AnswerType<T> answer = types.apply(index);
+            if (reply.end() == Reply.End.LENGTH && !answer.type().equals(String.class)) {
+                throw new DataException(place(index) + "the " + answer + " did not end within the length limit of the"
+                        + " reply: raise it with withMaxTokens, or send a shorter prompt. A model that repeats itself"
+                        + " needs more training");
+            }
+            values.put(index, parse(index, answer, reply));
+        });
+        return List.copyOf(values.values());
     }
 
-    private static <T> ChatRequest constrained(ChatRequest request, AnswerType<T> type, int limit,
+    private static <T> ChatRequest constrained(ChatRequest request, AnswerType<T> type,
             Map<AnswerType<T>, TextFormat> formats) {
         ReplyOptions options = request.options().greedyByDefault();
         return request.with(type.type().equals(String.class)
                 ? options
-                : options.withFormat(formats.computeIfAbsent(type, _ -> TextFormat.ofAnswer(type.schema(limit)))));
+                : options.withFormat(formats.computeIfAbsent(type, _ -> TextFormat.ofAnswer(type.schema()))));
     }
 
     private <T> T parse(int index, AnswerType<T> type, Reply reply) {
@@ -90,9 +75,10 @@ final class ManyReplies {
     private String place(int index) { return requests.size() == 1 ? "" : "input at index " + index + ": "; }
 
     /** Checks all prompts before it computes one. After a failure, it cancels the running requests. */
-    private void answer(List<Integer> indices, IntFunction<ChatRequest> request, BiConsumer<Integer, Reply> replies) {
+    private void answer(IntFunction<ChatRequest> request, BiConsumer<Integer, Reply> replies) {
         Deque<Map.Entry<Integer, Supplier<Replies>>> waiting = new ArrayDeque<>();
-        indices.forEach(index -> waiting.add(Map.entry(index, model.prepare(request.apply(index), place(index)))));
+        IntStream.range(0, requests.size())
+                .forEach(index -> waiting.add(Map.entry(index, model.prepare(request.apply(index), place(index)))));
         Deque<Map.Entry<Integer, Replies>> running = new ArrayDeque<>();
         try {
             while (!waiting.isEmpty() || !running.isEmpty()) {

@@ -117,8 +117,8 @@ public final class AnswerType<T> {
                 : Optional.empty();
         if (former.isEmpty()) { return List.of(annotated.require()); }
         if (annotated.form.isEmpty() || trained.names() == TrainedAnswers.Names.JAVA) { return List.of(former.get()); }
-        JsonNode current = annotated.require().json.schema(Grammar.ANY, Set.of());
-        JsonNode earlier = former.get().json.schema(Grammar.ANY, Set.of());
+        JsonNode current = annotated.require().json.schema(Set.of());
+        JsonNode earlier = former.get().json.schema(Set.of());
         if (trained.schema().isPresent()) {
             return List.of(trained.distance(earlier) < trained.distance(current) ? former.get() : annotated.require());
         }
@@ -174,13 +174,9 @@ public final class AnswerType<T> {
     private boolean isPlain(Form form) { return type == String.class || isChoice(form); }
 
     /** The JSON schema of the answers. */
-    public JsonNode schema() { return schema(Grammar.ANY); }
-
-    /** The schema of answers with strings of at most this length, and with short lists. */
-    @Internal
-    public JsonNode schema(int longest) {
+    public JsonNode schema() {
         List<Form> allowed = forms.stream().filter(form -> isChoice(form) == isChoice(forms.getLast())).toList();
-        List<ObjectNode> schemas = allowed.stream().map(form -> form.json.schema(longest, nulls)).toList();
+        List<ObjectNode> schemas = allowed.stream().map(form -> form.json.schema(nulls)).toList();
         if (schemas.size() == 1) { return schemas.getFirst(); }
         ObjectNode any = JsonType.NODES.objectNode();
         if (isChoice(forms.getLast())) {

@@ -15,10 +15,9 @@ sealed interface JsonType {
     JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /**
-     * @param longest maximum length of strings, which also limits lists; {@link Grammar#ANY} = no limit
      * @param nulls names of properties that can be null although their type is not nullable
      */
-    ObjectNode schema(int longest, Set<String> nulls);
+    ObjectNode schema(Set<String> nulls);
 
     /**
      * Converts Jackson's JSON of a value to the model's.
@@ -66,10 +65,7 @@ sealed interface JsonType {
 
         boolean isText() { return kind().equals("string"); }
 
-        @Override public ObjectNode schema(int longest, Set<String> nulls) {
-            boolean limited = isText() && definition.size() == 1 && longest != Grammar.ANY;
-            return limited ? definition.deepCopy().put("maxLength", longest) : definition.deepCopy();
-        }
+        @Override public ObjectNode schema(Set<String> nulls) { return definition.deepCopy(); }
 
         private boolean isOfKind(JsonNode json) {
             return switch (kind()) {
@@ -109,10 +105,8 @@ sealed interface JsonType {
 
     /** A list, a set or an array. */
     record Items(String name, JsonType item, boolean set) implements JsonType {
-        @Override public ObjectNode schema(int longest, Set<String> nulls) {
-            ObjectNode schema = ofKind("array").set("items", item.schema(longest, nulls));
-            return longest == Grammar.ANY ? schema : schema.put("maxItems", (int) Math.sqrt(longest));
-        }
+        @Override
+        public ObjectNode schema(Set<String> nulls) { return ofKind("array").set("items", item.schema(nulls)); }
 
         @Override public JsonNode write(JsonNode json, String prompt, Predicate<String> nulls) {
             requireWritten(json.isArray(), name, "a list");
@@ -130,10 +124,9 @@ sealed interface JsonType {
 
     /** A map whose keys are strings in JSON. */
     record Entries(String name, JsonType key, JsonType item) implements JsonType {
-        @Override public ObjectNode schema(int longest, Set<String> nulls) {
-            ObjectNode schema = ofKind("object").set("propertyNames", key.schema(longest, nulls))
-                    .set("additionalProperties", item.schema(longest, nulls));
-            return longest == Grammar.ANY ? schema : schema.put("maxProperties", (int) Math.sqrt(longest));
+        @Override public ObjectNode schema(Set<String> nulls) {
+            return ofKind("object").set("propertyNames", key.schema(nulls))
+                    .set("additionalProperties", item.schema(nulls));
         }
 
         @Override public JsonNode write(JsonNode json, String prompt, Predicate<String> nulls) {
@@ -199,7 +192,7 @@ sealed interface JsonType {
             return (int) (json.size() + properties.size() - 2 * shared);
         }
 
-        @Override public ObjectNode schema(int longest, Set<String> nulls) {
+        @Override public ObjectNode schema(Set<String> nulls) {
             ObjectNode schema = ofKind("object");
             ObjectNode schemas = schema.putObject("properties");
             ArrayNode required = schema.putArray("required");
@@ -208,7 +201,7 @@ sealed interface JsonType {
                 required.add(tag.get().key);
             }
             for (Property property : properties) {
-                ObjectNode value = property.type.schema(longest, nulls);
+                ObjectNode value = property.type.schema(nulls);
                 if (property.allowsNull(nulls::contains)) {
                     schemas.putObject(property.name).putArray("anyOf").add(value).add(ofKind("null"));
                 } else {
@@ -284,9 +277,9 @@ sealed interface JsonType {
 
     /** A sealed type, or a type with {@code @JsonTypeInfo}. */
     record Variants(List<Fields> classes) implements JsonType {
-        @Override public ObjectNode schema(int longest, Set<String> nulls) {
+        @Override public ObjectNode schema(Set<String> nulls) {
             ObjectNode schema = NODES.objectNode();
-            schema.putArray("anyOf").addAll(classes.stream().map(each -> each.schema(longest, nulls)).toList());
+            schema.putArray("anyOf").addAll(classes.stream().map(each -> each.schema(nulls)).toList());
             return schema;
         }
 
