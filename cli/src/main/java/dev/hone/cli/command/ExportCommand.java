@@ -37,9 +37,10 @@ public final class ExportCommand extends Command {
             Path model,
             @Setting(required = true, doc = "GGUF file or ONNX folder to write; an earlier export is replaced.")
             Path out,
-            @Setting(value = "q8_0", doc = "Format of the matrices, from the largest to the smallest: f16, q8_0, q6_k,"
-                    + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers. onnx is for encoders that classify or score.")
-            Type type,
+            @Setting(doc = "Format of the matrices, from the largest to the smallest: f16, q8_0, q6_k,"
+                    + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers. onnx is for encoders that classify or score."
+                    + " Default: q8_0, or f16 if that file answers differently from the model.")
+            Optional<Type> type,
             @Setting(value = "true", doc = "Also write the projector file of a model that sees.")
             boolean images,
             @Setting(value = "true", doc = "Convert the chat template to a TEMPLATE in the Modelfile. Without one,"
@@ -47,25 +48,31 @@ public final class ExportCommand extends Command {
             boolean ollamaTemplate,
             @Setting(value = ""
                     + CHECK_ROWS, doc = "Compare a GGUF file with the model on at most this many held-out rows of"
-                            + " its run; 0 skips the comparison.")
+                            + " its run; 0 accepts the file without a comparison.")
             int checkRows,
             @Setting(value = "0", min = 0, doc = "CPU threads per operation; 0 = the number of physical cores.")
             int threads) {
         Settings {
-            boolean gguf = type != Type.ONNX;
+            boolean gguf = !type.equals(Optional.of(Type.ONNX));
             String unset = "no value with type onnx, because it is a setting of GGUF files";
             new Checks().require(checkRows >= 0, "check_rows", checkRows, "0 or more")
                     .require(gguf || checkRows == CHECK_ROWS, "check_rows", checkRows, unset)
                     .require(gguf || images, "images", images, unset)
                     .require(gguf || ollamaTemplate, "ollama_template", ollamaTemplate, unset).done();
         }
+
+        Settings withType(Type other) {
+            return new Settings(model, out, Optional.of(other), images, ollamaTemplate, checkRows, threads);
+        }
+
+        boolean isOnnx() { return type.equals(Optional.of(Type.ONNX)); }
     }
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 
     @Override public OutFolder claim(Call call, Consumer<String> notes) {
         Settings settings = call.get(Settings.class);
-        if (settings.type() == Type.ONNX) {
+        if (settings.isOnnx()) {
             OutFolder.require(settings.out(), OutFiles.ONNX);
             return OutFolder.none();
         }
@@ -77,7 +84,7 @@ public final class ExportCommand extends Command {
         Settings settings = call.get(Settings.class);
         HubConfig.requireFolder(settings.model());
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
-        return settings.type() == Type.ONNX ? onnx(settings, terminal) : gguf(settings, terminal);
+        return settings.isOnnx() ? onnx(settings, terminal) : gguf(settings, terminal);
     }
 
     private static int onnx(Settings settings, Terminal terminal) {
@@ -97,10 +104,17 @@ public final class ExportCommand extends Command {
         }
         GgufArchitecture architecture = GgufArchitecture.of(HubConfig.read(settings.model()));
         ModelText text = ModelText.open(settings.model(), "");
-        GgufExport.Report report = GgufExport.write(settings.model(), settings.out(),
-                GgufExport.Kind.valueOf(settings.type().name()), text.endTokens(), settings.images());
-        terminal.note(String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
-                report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
+        GgufExport.Report report;
+        try {
+            report = write(settings, settings.type().orElse(Type.Q8_0), text, terminal);
+        } catch (Disagreement rounded) {
+            // llama.cpp cannot run some F16 files of Granite 4.
+            if (settings.type().isPresent() || architecture == GgufArchitecture.GRANITE_HYBRID) {
+                throw rounded.refusal(settings);
+            }
+            terminal.note(rounded.getMessage() + ", so Hone writes f16");
+            return gguf(settings.withType(Type.F16), terminal);
+        }
         Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture,
                 settings.ollamaTemplate());
         Stream.concat(report.warnings().stream(), modelfile.warnings().stream())
@@ -111,8 +125,6 @@ public final class ExportCommand extends Command {
         } catch (IOException e) {
             throw new UncheckedIOException(modelfilePath + " cannot be written: " + e, e);
         }
-        check(settings, text, report.written().difference(), terminal)
-                .ifPresent(doubt -> terminal.note(Notice.warning("export", doubt + remedy(settings)).line()));
         terminal.result("file:   " + settings.out());
         report.projector()
                 .ifPresent(file -> terminal.result("images: " + file + " (--mmproj of llama.cpp)"));
@@ -124,29 +136,56 @@ public final class ExportCommand extends Command {
         return settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
     }
 
-    /** Returns the reason to doubt that the file does the model's task. */
-    private static Optional<String> check(Settings settings, ModelText text, double difference, Terminal terminal) {
-        if (settings.checkRows() > 0) {
-            try {
-                ExportCheck check = new ExportCheck(settings.model(), text, settings.checkRows());
-                terminal.note("comparing file and model on " + check.rows() + " held-out rows (--check_rows)");
-                ExportCheck.Result result = check.compare(settings.out());
-                terminal.note(result.figures());
-                return Optional.of("the file often answers differently from the model").filter(_ -> !result.agrees());
-            } catch (NoVerdictException impossible) {
-                terminal.note("the file's answers were not checked: " + impossible.getMessage()
-                        + ". Compare them with hone evaluate --model FILE --before MODEL");
-            }
-        }
-        return Optional.of("rounding has changed the log-probs so much that the file may answer worse than the model")
-                .filter(_ -> difference > HARMLESS_DIFFERENCE);
+    private static GgufExport.Report write(Settings settings, Type type, ModelText text, Terminal terminal) {
+        return GgufExport.write(settings.model(), settings.out(), GgufExport.Kind.valueOf(type.name()),
+                text.endTokens(),
+                settings.images(), (file, report) -> {
+                    double difference = report.written().difference();
+                    terminal.note(String.format(Locale.ROOT,
+                            "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
+                            report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", difference));
+                    if (settings.checkRows() == 0) { return; }
+                    doubt(settings, file, text, difference, terminal).ifPresent(doubt -> {
+                        throw new Disagreement(type, doubt);
+                    });
+                });
     }
 
-    private static String remedy(Settings settings) {
-        return switch (settings.type()) {
-            case F16 -> ": use the model's folder instead";
-            case Q8_0 -> ": use the model's folder, or try --type f16";
-            default -> ": export it with --type q8_0";
-        };
+    /** Returns the reason to doubt that the file does the model's task. */
+    private static Optional<String> doubt(Settings settings, Path file, ModelText text, double difference,
+            Terminal terminal) {
+        try {
+            ExportCheck check = new ExportCheck(settings.model(), text, settings.checkRows());
+            terminal.note("comparing file and model on " + check.rows() + " held-out rows (--check_rows)");
+            ExportCheck.Result result = check.compare(file);
+            terminal.note(result.figures());
+            return Optional.of("the file often answers differently from the model").filter(_ -> !result.agrees());
+        } catch (NoVerdictException impossible) {
+            terminal.note("the file's answers were not checked: " + impossible.getMessage()
+                    + ". Compare them with hone evaluate --model FILE --before MODEL");
+            return Optional.of("the file's log-probs differ so much that it may answer worse than the model")
+                    .filter(_ -> difference > HARMLESS_DIFFERENCE);
+        }
+    }
+
+    /** Rounding has changed the model too much. */
+    @SuppressWarnings("serial")
+    private static final class Disagreement extends RuntimeException {
+        private final Type type;
+
+        Disagreement(Type type, String doubt) {
+            super("with " + type.name().toLowerCase(Locale.ROOT) + ", " + doubt);
+            this.type = type;
+        }
+
+        ModelException refusal(Settings settings) {
+            String remedy = switch (type) {
+                case F16 -> "Use the model's folder";
+                case Q8_0 -> "Try --type f16";
+                default -> "Try --type q8_0";
+            };
+            return new ModelException(getMessage() + ", so " + settings.out() + " was not written. " + remedy
+                    + ", or accept the file with --check_rows 0");
+        }
     }
 }

@@ -9,6 +9,8 @@ import dev.hone.rollout.GenerationDefaults;
 import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.Tokenizer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,16 +138,54 @@ class ExportCommandTest {
                 folder.resolve("run").toString(),
                 "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "0.001",
                 "--dtype", "fp32");
-        BiFunction<String, String, String> export = (type, rows) -> Cli.run("export", "--model",
-                folder.resolve("run/model").toString(), "--out", folder.resolve("m.gguf").toString(), "--type", type,
-                "--check_rows", rows).err();
-        assertThat(export.apply("q4_k", "8")).contains("8 held-out rows", "often answers differently", "--type q8_0",
-                labels ? "right answers: model" : "chooses the model's next token");
+        Path file = Files.writeString(folder.resolve("earlier"), "");
+        Path out = folder.resolve("m.gguf");
+        BiFunction<String, String, Cli> export = (type, rows) -> Cli.run("export", "--model",
+                folder.resolve("run/model").toString(), "--out", out.toString(), "--type", type, "--check_rows", rows);
+        assertThat(export.apply("f16", "0").err()).doesNotContain("held-out");
+        Files.copy(out, file, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(export.apply("q4_k", "8").refusal()).contains("8 held-out rows", "often answers differently",
+                "--type q8_0", "--check_rows 0", labels ? "right answers: model" : "chooses the model's next token");
+        assertThat(out).as("the earlier export").hasSameBinaryContentAs(file);
         if (labels) { return; }
-        assertThat(export.apply("f16", "8")).contains("next token").doesNotContain("answers differently");
+        assertThat(export.apply("f16", "8").err()).contains("next token").doesNotContain("answers differently");
+        assertThat(export.apply("q4_k", "0").code()).isZero();
+        assertThat(Files.size(out)).isLessThan(Files.size(file));
         Files.writeString(folder.resolve("run/held-out.json"), "{");
-        assertThat(export.apply("f16", "8")).contains("were not checked", "held-out.json is damaged");
-        assertThat(export.apply("f16", "0")).doesNotContain("held-out");
+        assertThat(export.apply("f16", "8").err()).contains("were not checked", "held-out.json is damaged");
+    }
+
+    @Test
+    void withoutATypeAFileThatAnswersDifferentlyGetsMoreBits() throws IOException {
+        Path base = folder.resolve("base");
+        Cli.run("new", "--out", base.toString(), "--tokenizer", BASE.toString(), "--hidden_size", "32",
+                "--num_hidden_layers", "1", "--num_attention_heads", "2", "--save_dtype", "fp32", "--config",
+                "tie_word_embeddings=false");
+        addOutliersToTheHead(base.resolve("model.safetensors"));
+        Path data = Files.write(folder.resolve("a.csv"), Stream.concat(Stream.of("prompt,chosen,rejected"),
+                IntStream.range(0, 40).mapToObj("%d?, yes, no"::formatted)).toList());
+        Cli.run("dpo", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
+                "--max_steps", "1", "--learning_rate", "1e-9", "--chat_template", "none", "--eval_split", "0.3",
+                "--verdict_time", "0.001", "--dtype", "fp32");
+        Path file = folder.resolve("m.gguf");
+        Cli run = Cli.run("export", "--model", folder.resolve("run/model").toString(), "--out", file.toString());
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.err()).contains("with q8_0, the file often answers differently", "so Hone writes f16");
+        try (GgufFile read = GgufFile.open(file)) {
+            assertThat(read.metadata().path("general.file_type").asInt()).as("F16").isOne();
+        }
+    }
+
+    /** An equal, large weight in each row of 32 changes no probability. But 8 bits then round the others to zero. */
+    private static void addOutliersToTheHead(Path file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+        int header = (int) bytes.getLong(0);
+        JsonNode range = JsonMapper.shared().readTree(bytes.array(), Long.BYTES, header)
+                .at("/lm_head.weight/data_offsets");
+        for (int at = range.get(0).asInt(); at < range.get(1).asInt(); at += 32 * Float.BYTES) {
+            bytes.putFloat(Long.BYTES + header + at, 32);
+        }
+        Files.write(file, bytes.array());
     }
 
     @Test

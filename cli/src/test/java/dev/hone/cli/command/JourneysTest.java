@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.page.RunningCommand;
+import dev.hone.model.head.QValueHeads;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
@@ -343,8 +344,10 @@ class JourneysTest {
 
     private void export(Path model) {
         Path file = folder.resolve("model.gguf");
-        Object[] command = {"export --type f16 --model", model, "--out", file};
-        if (journey.hasVirtualTokens()) {
+        Object[] command = {"export --type f16 --check_rows 0 --model", model, "--out", file};
+        if (Files.exists(model.resolve(QValueHeads.FILE))) {
+            assertThat(Cli.run(words(command)).refusal()).contains("Q and V heads", "hone serve");
+        } else if (journey.hasVirtualTokens()) {
             assertThat(Cli.run(words(command)).refusal()).contains("cannot be merged");
         } else {
             hone(command);

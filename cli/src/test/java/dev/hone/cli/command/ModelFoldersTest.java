@@ -122,7 +122,7 @@ class ModelFoldersTest {
         assertThat(loss(model, "--quantisation none")).isNotCloseTo(trained, within(0.01));
         hone("merge --model", model, "--out", folder.resolve("merged"));
         assertThat(loss(folder.resolve("merged"), "")).isCloseTo(trained, within(0.005));
-        hone("export --type f16 --model", model, "--out", folder.resolve("model.gguf"));
+        hone("export --type f16 --check_rows 0 --model", model, "--out", folder.resolve("model.gguf"));
         assertThat(loss(folder.resolve("model.gguf"), "")).isCloseTo(trained, within(0.005));
         assertThat(hone("doctor --model", model).out()).contains("quantisation nf4", "Rhyme.",
                 ofEarlierVersion ? "not compared" : "as at the end");
@@ -231,7 +231,7 @@ class ModelFoldersTest {
                 .isEqualTo("<b></b>");
         hone("sft --dtype fp32 --max_steps 25 --learning_rate 2e-2 --samples 0 --model", base, "--data", rows, "--out",
                 folder.resolve("run"));
-        hone("export --type f16 --model", model, "--out", folder.resolve("model.gguf"));
+        hone("export --type f16 --check_rows 0 --model", model, "--out", folder.resolve("model.gguf"));
         for (Path opened : List.of(model, folder.resolve("model.gguf"))) {
             assertThat(hone("generate --prompt Sky? --temperature 0 --model", opened).out().strip())
                     .isEqualTo("<b>blue</b>");

@@ -128,7 +128,7 @@ public final class GgufExport {
      */
     public static Written write(Path folder, Path out, Kind kind) {
         Report report = write(folder, out, kind,
-                GgufGeneration.read(AdapterFolder.text(folder)).tokenIds("eos_token_id"), true);
+                GgufGeneration.read(AdapterFolder.text(folder)).tokenIds("eos_token_id"), true, (_, _) -> {});
         report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
         return report.written;
     }
@@ -136,13 +136,20 @@ public final class GgufExport {
     /**
      * @param endTokens the tokens that end a reply
      * @param images whether to export the tower of a model that sees
+     * @param check gets the new file under its temporary name. If it throws, an earlier file stays.
      */
     @Internal
-    public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens, boolean images) {
-        return new GgufExport(folder, kind, images).export(out, endTokens);
+    public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens, boolean images,
+            BiConsumer<Path, Report> check) {
+        if (Files.exists(folder.resolve(QValueHeads.FILE))) {
+            throw new ModelException(
+                    folder + " samples with the Q and V heads of ILQL, which GGUF cannot store. The file"
+                            + " would lack what ILQL has learned: run the folder with hone serve");
+        }
+        return new GgufExport(folder, kind, images).export(out, endTokens, check);
     }
 
-    private Report export(Path out, Collection<Integer> endTokens) {
+    private Report export(Path out, Collection<Integer> endTokens, BiConsumer<Path, Report> check) {
         if (Files.isDirectory(out)) {
             throw new ModelException(out + " is a folder, expected the name of a file, such as " + out + "/model.gguf");
         }
@@ -154,9 +161,11 @@ public final class GgufExport {
                     endTokens);
             Written written = new Written(Files.size(aside), difference(aside, expected));
             Optional<Path> projector = Optional.of(projectorOf(out)).filter(any -> Files.exists(projectorOf(aside)));
+            Report report = new Report(written, stored.isPresent(), projector, List.copyOf(warnings));
+            check.accept(aside, report);
             if (projector.isPresent()) { AtomicFiles.rename(projectorOf(aside), projector.get()); }
             AtomicFiles.rename(aside, out);
-            return new Report(written, stored.isPresent(), projector, List.copyOf(warnings));
+            return report;
         } catch (IOException e) {
             throw new ModelException(out + " cannot be written (" + e + "): choose a writable folder", e);
         } finally {
@@ -242,9 +251,6 @@ public final class GgufExport {
         if (kind == Kind.F16 && architecture == GgufArchitecture.GRANITE_HYBRID) {
             warnings.add("llama.cpp can compute NaN from an F16 file of Granite 4, as it does for granite-4.0-350m:"
                     + " use --type q8_0");
-        }
-        if (Files.exists(folder.resolve(QValueHeads.FILE))) {
-            warnings.add("GGUF has no place for the Q and V heads, so the file samples without them: use hone serve");
         }
         if (config.wrapper().filter(whole -> whole.has("audio_config")).isPresent()) {
             warnings.add("the exported model cannot hear: Hone does not export the part for audio");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.model.head.QValueHeads;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
@@ -168,7 +169,8 @@ class GgufExportTest {
         Path model = model("llama", 128, Map.of());
         Files.writeString(model.resolve("chat_template.jinja"),
                 "{{ messages[0].content }}{{ '<think>' if enable_thinking | default(" + thinks + ") else '' }}");
-        assertThat(GgufExport.write(model, folder.resolve("thinking.gguf"), Kind.F16, List.of(), true).warnings())
+        assertThat(GgufExport.write(model, folder.resolve("thinking.gguf"), Kind.F16, List.of(), true, (_, _) -> {})
+                .warnings())
                 .filteredOn(warning -> warning.contains("--reasoning off")).hasSize(warnings);
     }
 
@@ -190,7 +192,9 @@ class GgufExportTest {
         Path model = model("llama", 128, Map.of());
         TrainingRecord.of(Map.of(), Optional.empty()).write(model);
         ModelProbe.measure(model).write(model);
-        assertThat(GgufExport.write(model, folder.resolve("llama.gguf"), Kind.F16, List.of(), true).stored()).isTrue();
+        assertThat(
+                GgufExport.write(model, folder.resolve("llama.gguf"), Kind.F16, List.of(), true, (_, _) -> {}).stored())
+                .isTrue();
         ModelProbe.measure(model("qwen2", 128, Map.of())).write(model);
         Path refused = folder.resolve("refused/model.gguf");
         assertThatThrownBy(() -> GgufExport.write(model, refused, Kind.Q4_K))
@@ -205,7 +209,7 @@ class GgufExportTest {
             "gemma4, gemma4v, v.blk.1.ffn_up.output_max", "gemma4_unified, gemma4uv, v.patch_norm.3.bias"})
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
         GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(),
-                true);
+                true, (_, _) -> {});
         assertThat(report.warnings().stream().anyMatch(warning -> warning.contains("only from version 0.30")))
                 .isEqualTo(name.startsWith("qwen3") || name.startsWith("gemma4"));
         assertThat(report.projector()).as("%s", report.warnings()).contains(folder.resolve("mmproj-" + name + ".gguf"));
@@ -219,24 +223,36 @@ class GgufExportTest {
     void anotherMaskInLlamaCppGetsAWarning() throws IOException {
         Path config = seeing("gemma4_unified").resolve("config.json");
         Files.writeString(config, Files.readString(config).replace("\"vision\"", "null"));
-        assertThat(GgufExport.write(config.getParent(), folder.resolve("causal.gguf"), Kind.F16, List.of(), true)
+        assertThat(GgufExport
+                .write(config.getParent(), folder.resolve("causal.gguf"), Kind.F16, List.of(), true, (_, _) -> {})
                 .warnings()).anyMatch(warning -> warning.contains("use_bidirectional_attention"));
     }
 
     @Test
     void withoutImagesTheTextSideIsAPlainModel() throws IOException {
         Path file = folder.resolve("qwen3_vl.gguf");
-        assertThat(GgufExport.write(seeing("qwen3_vl"), file, Kind.F16, List.of(), false).projector()).isEmpty();
+        assertThat(GgufExport.write(seeing("qwen3_vl"), file, Kind.F16, List.of(), false, (_, _) -> {}).projector())
+                .isEmpty();
         try (GgufFile read = GgufFile.open(file)) {
             assertThat(GgufArchitecture.of(read)).isEqualTo(GgufArchitecture.QWEN3);
         }
     }
 
     @Test
+    void aModelWithTheHeadsOfIlqlIsRefused() throws IOException {
+        Path model = seeing("smolvlm");
+        Files.createFile(model.resolve(QValueHeads.FILE));
+        assertThatThrownBy(() -> GgufExport.write(model, folder.resolve("ilql.gguf"), Kind.F16))
+                .hasMessageContainingAll("Q and V heads", "hone serve");
+        assertThat(folder.resolve("ilql.gguf")).doesNotExist();
+    }
+
+    @Test
     void aTowerThatIsLeftOutGetsAWarning() throws IOException {
         Path model = seeing("smolvlm");
         Files.delete(model.resolve("processor_config.json"));
-        GgufExport.Report report = GgufExport.write(model, folder.resolve("text.gguf"), Kind.F16, List.of(), true);
+        GgufExport.Report report = GgufExport.write(model, folder.resolve("text.gguf"), Kind.F16, List.of(), true,
+                (_, _) -> {});
         assertThat(report.projector()).isEmpty();
         assertThat(report.warnings()).singleElement().asString().contains("reads only text");
     }
