@@ -10,34 +10,28 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
 
 /**
- * Detects replies that consist of a tool call if the chat template does not write calls. Only their end token would
- * remain, and the model would learn to write empty replies.
+ * Refuses replies with a tool call if the chat template does not write calls. The model would learn to end its reply
+ * where it should call the tool.
  */
 public final class UnwrittenCalls {
     private UnwrittenCalls() {}
 
     /**
-     * A warning with the number of such replies; empty if there are none.
-     *
      * @param template of the samples; empty for plain text
-     * @throws DataException if all samples have such replies
+     * @throws DataException if a sample has such a reply
      */
-    public static Optional<String> warning(Dataset dataset, Optional<ChatTemplate> template) {
+    public static void refuse(Dataset dataset, Optional<ChatTemplate> template) {
         int[] silent = IntStream.range(0, dataset.size()).parallel().filter(i -> turns(dataset.samples().get(i))
-                .anyMatch(turn -> onlyCalls(turn) && !writes(template, turn))).toArray();
-        if (silent.length == 0) { return Optional.empty(); }
-        String found = String.format(Locale.ROOT,
-                "%,d of %,d rows have a reply that consists of a tool call, the first %s, but the chat template"
-                        + " does not write calls, so the model would learn empty replies; choose a chat_template that"
-                        + " writes tool_calls, or remove the rows",
-                silent.length, dataset.size(), dataset.samples().get(silent[0]).origin());
-        if (silent.length == dataset.size()) { throw new DataException(found); }
-        return Optional.of(found);
+                .anyMatch(turn -> hasCalls(turn) && !writes(template, turn))).toArray();
+        if (silent.length == 0) { return; }
+        throw new DataException(String.format(Locale.ROOT,
+                "%,d of %,d rows have a reply with a tool call, the first %s, but the chat template does not write"
+                        + " calls, so the model would learn to leave them out. Choose a chat_template that writes tool_calls,"
+                        + " such as chatml-tools, or remove the rows",
+                silent.length, dataset.size(), dataset.samples().get(silent[0]).origin()));
     }
 
-    private static boolean onlyCalls(Message turn) {
-        return turn.role() == Role.ASSISTANT && turn.content().isBlank() && !turn.extras().isEmpty();
-    }
+    private static boolean hasCalls(Message turn) { return turn.role() == Role.ASSISTANT && turn.hasToolCalls(); }
 
     private static boolean writes(Optional<ChatTemplate> template, Message turn) {
         if (template.isEmpty()) { return false; }

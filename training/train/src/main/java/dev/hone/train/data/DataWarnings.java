@@ -29,13 +29,13 @@ final class DataWarnings {
             Optional<ChatTemplate> template, Optional<ScorerInput> scorer) {
         boolean paired = scorer.filter(input -> input.format() == ScorerInput.Format.PAIR).isPresent();
         boolean readsCalls = scorer.filter(input -> input.reasoning() != ScorerInput.Reasoning.AUTO).isPresent();
+        if (!readsCalls) { UnwrittenCalls.refuse(training, template); }
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         Optional<String> form = template.isEmpty()
                 ? Seams.warning(training).or(() -> kind == DataKind.PROMPTS ? answered(training) : Optional.empty())
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
         return Stream
                 .of(form.filter(_ -> !paired),
-                        readsCalls ? Optional.<String>empty() : UnwrittenCalls.warning(training, template),
                         LostWords.warning(training, template, scorer.isEmpty()),
                         RewrittenSamples.warning(training, template),
                         evaluation.flatMap(held -> seen(training.samples(), held.samples())))

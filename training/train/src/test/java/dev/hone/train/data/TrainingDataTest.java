@@ -239,18 +239,16 @@ class TrainingDataTest {
     }
 
     @Test
-    void repliesThatOnlyCallToolsAreCountedInEveryMethodWhereTheTemplateWritesNoCalls() throws IOException {
+    void repliesThatCallToolsAreRefusedInEveryMethodWhereTheTemplateWritesNoCalls() throws IOException {
         String ask = "{\"prompt\": [{\"role\": \"user\", \"content\": \"add\"}], ";
         String no = ", \"rejected\": [{\"role\": \"assistant\", \"content\": \"no\"}]}";
         Path pairs = file("pairs.jsonl", ask + call("chosen", "") + no, ask + call("chosen", "3") + no);
-        Path pairsOfCalls = file("calls.jsonl", ask + call("chosen", "") + no);
         Path rows = file("rows.jsonl", ask + call("completion", "") + "}", ask + call("completion", "3") + "}");
-        String expected = "1 of 2 rows have a reply that consists of a tool call, the first ";
-        assertThat(pairs(pairs).report().warnings()).anyMatch(warning -> warning.startsWith(expected + pairs));
-        assertThat(TrainingData.demonstrations(MODEL, settings(rows).data(), SampleOrder.Reads.ALL).report().warnings())
-                .anyMatch(warning -> warning.startsWith(expected + rows));
-        assertThatThrownBy(() -> pairs(pairsOfCalls)).isInstanceOf(DataException.class)
-                .hasMessageContaining("1 of 1 rows").hasMessageContaining("learn empty replies");
+        String expected = "2 of 2 rows have a reply with a tool call, the first ";
+        assertThatThrownBy(() -> pairs(pairs)).isInstanceOf(DataException.class)
+                .hasMessageContainingAll(expected + pairs, "chatml-tools");
+        assertThatThrownBy(() -> TrainingData.demonstrations(MODEL, settings(rows).data(), SampleOrder.Reads.ALL))
+                .hasMessageContaining(expected + rows);
         Path template = Files.writeString(folder.resolve("calls.jinja"),
                 "{% for m in messages %}{{ m.role + m.content }}"
                         + "{% if m.tool_calls %}{{ m.tool_calls | tojson }}{% endif %}<|im_end|>{% endfor %}"
