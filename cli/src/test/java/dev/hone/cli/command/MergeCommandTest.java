@@ -55,26 +55,25 @@ class MergeCommandTest {
     }
 
     @Test
-    void qloraOnAMergedQloraModelWarns() throws IOException {
+    void qloraOnAMergedQloraModelIsRefused() throws IOException {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"The ferry leaves at nine.\"}\n");
-        String warning = "was merged after QLoRA";
-        assertThat(trainAndMerge(BASE, rows, "qlora", "first")).doesNotContain(warning);
-        assertThat(trainAndMerge(folder.resolve("first/model"), rows, "qlora", "second")).contains(warning,
-                folder.resolve("first/model-adapter").toString());
+        String cause = "was merged after QLoRA";
+        Path adapter = folder.resolve("first/model-adapter");
+        assertThat(trainAndMerge(BASE, rows, "qlora", "first").code()).isZero();
+        assertThat(trainAndMerge(folder.resolve("first/model"), rows, "qlora", "second").refusal()).contains(cause,
+                adapter.toString());
+        assertThat(trainAndMerge(adapter, rows, "qlora", "second").code()).as("the remedy").isZero();
 
         Path moved = Files.move(folder.resolve("first/model"), folder.resolve("moved"));
-        assertThat(trainAndMerge(moved, rows, "lora", "third")).doesNotContain(warning);
+        assertThat(trainAndMerge(moved, rows, "lora", "third").code()).isZero();
         Path later = Files.move(folder.resolve("third/model"), folder.resolve("later"));
-        assertThat(trainAndMerge(later, rows, "qlora", "fourth")).contains(warning);
+        assertThat(trainAndMerge(later, rows, "qlora", "fourth").refusal()).contains(cause);
     }
 
-    /** @return the messages of the run */
-    private String trainAndMerge(Path model, Path rows, String mode, String out) {
-        Cli run = Cli.run("sft", "--model", model.toString(), "--dtype", "fp32", "--data", rows.toString(), "--out",
+    private Cli trainAndMerge(Path model, Path rows, String mode, String out) {
+        return Cli.run("sft", "--model", model.toString(), "--dtype", "fp32", "--data", rows.toString(), "--out",
                 folder.resolve(out).toString(), "--train_mode", mode, "--merge_adapter", "true", "--max_steps", "1",
                 "--chat_template", "none", "--samples", "0");
-        assertThat(run.code()).as(run.err()).isZero();
-        return run.err();
     }
 
     /** The held-out loss before the first step of another run. */

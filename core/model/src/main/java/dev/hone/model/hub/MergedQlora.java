@@ -21,8 +21,8 @@ public final class MergedQlora {
                 .orElse(Map.of());
     }
 
-    /** A warning if this quantisation rounds away the update that was merged into a model. */
-    public static Optional<String> warning(Path model, Quantisation quantisation) {
+    /** The problem and its remedy, if this quantisation rounds away the update that was merged into a model. */
+    public static Optional<String> loss(Path model, Quantisation quantisation) {
         return rounding(quantisation).filter(kind -> mergedWith(model).equals(Optional.of(kind)))
                 .map(kind -> "the model " + model + " was merged after QLoRA, and quantising it to " + kind
                         + " again rounds away much of that training. Use the adapter"

@@ -78,7 +78,7 @@ public final class Models {
     /** Like {@link #decoder(Path, DType, Device)}, for a model that only answers. */
     public static Decoder decoder(Path folder, DType dtype, Device device, WeightFormat format) {
         Quantisation quantisation = format.of(folder, device);
-        MergedQlora.warning(folder, quantisation).ifPresent(warning -> Log.notice(Notice.warning("model", warning)));
+        MergedQlora.loss(folder, quantisation).ifPresent(warning -> Log.notice(Notice.warning("model", warning)));
         return decoder(folder, dtype, device, quantisation);
     }
 

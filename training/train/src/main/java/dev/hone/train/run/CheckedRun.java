@@ -32,6 +32,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         RunCheck.require(settings.run());
         settings.run().answerSchema().ifPresent(AnswerSchema::read);
         RunStart.requireWeights(settings);
+        RunStart.requireLosslessBase(settings);
         RunStart.requireTogether(plan, host.ranks());
         if (host.isFirst()) { RunStart.requireFree(settings, host.folder()); }
         ModelPlacement placement = ModelPlacement.of(settings.training().placed(), host.ranks(),

@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
@@ -134,11 +135,18 @@ final class RunStart {
         }
     }
 
+    /** An adapter or a checkpoint that was trained on the rounded weights needs them again, so it may continue. */
+    static void requireLosslessBase(JobSettings settings) {
+        if (settings.formerAdapter().isPresent() || !settings.run().earlier().checkpoints().isEmpty()) { return; }
+        MergedQlora.loss(ModelOpening.of(settings).weights(), settings.adapter().codes()).ifPresent(loss -> {
+            throw new ModelException(loss);
+        });
+    }
+
     /** Returns warnings about the adapter to continue from, and about programs that cannot open the result. */
     static List<String> warnings(JobSettings settings, Model policy) {
         Model model = policy.parts().getFirst().model();
         List<String> warnings = new ArrayList<>();
-        MergedQlora.warning(ModelOpening.of(settings).weights(), settings.adapter().codes()).ifPresent(warnings::add);
         settings.formerAdapter().ifPresent(former -> warnings.addAll(
                 Models.warnings(former, ModelOpening.of(settings).weights(), settings.adapter().codes())));
         if (!settings.adapter().mergeAdapter()) {
