@@ -1,12 +1,11 @@
 package dev.hone.cli.quickstart;
 
 import module java.base;
+import dev.hone.stored.StoredQuickstart;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
-import dev.hone.config.Problem;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.TextGenerator;
@@ -68,7 +67,9 @@ final class Quickstart implements Pipeline.Listener {
         this.settings = call.get(QuickstartCommand.Settings.class);
         this.terminal = terminal;
         this.amounts = call.get(QuickstartCommand.Amounts.class);
-        this.files = new QuickstartFiles(free(settings.out()), amounts);
+        this.files = new QuickstartFiles(
+                StoredQuickstart.free(settings.out(), call.config().origins().containsKey("out"), terminal::note),
+                amounts);
         this.best = files.base();
     }
 
@@ -97,21 +98,6 @@ final class Quickstart implements Pipeline.Listener {
             }
         }
         return terminal.interactive() ? chat() : 0;
-    }
-
-    /** The folder, or another one if it has a quickstart of an older version. */
-    private Path free(Path out) {
-        if (!QuickstartFiles.isOlder(out)) { return out; }
-        Path next = out.resolveSibling(out.getFileName() + "-2");
-        if (call.config().origins().containsKey("out")) {
-            throw new ConfigException(new Problem("out", "the quickstart of an older version of Hone",
-                    "an empty folder, or a quickstart of this version", out.toString(),
-                    "It will not be changed: choose another folder, such as --out " + next + "."));
-        }
-        terminal.note(out + " has the quickstart of an older version of Hone, which is not changed; this one is"
-                + " written to "
-                + next);
-        return next;
     }
 
     /** @return the exit code if the user has interrupted it */

@@ -44,12 +44,6 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     private static final double TRIAL = 0.2;
     private static final String TRIAL_REWARD = ", length(target=200, unit=characters):0.01";
 
-    /** Whether a folder has a quickstart of version 0.1 or older, which wrote other files with the same names. */
-    static boolean isOlder(Path folder) {
-        return Files.isRegularFile(folder.resolve("data/documents.jsonl"))
-                && !Files.exists(folder.resolve("quickstart.yaml"));
-    }
-
     Path base() { return root.resolve("base"); }
 
     Path stages() { return root.resolve("quickstart.yaml"); }

@@ -19,7 +19,7 @@ public record JobProgress(List<Stage> stages, double secondsLeft) {
         boolean isOver() { return state.equals("done") || state.equals("skipped"); }
     }
 
-    /** Empty for other folders. Earlier versions have stored only the stages that had begun. */
+    /** Empty for other folders. Without the file of the progress, only the stages that have begun are known. */
     public static Optional<JobProgress> read(Path folder) {
         return TryParse.json(Json.MAPPER, folder.resolve(FILE)).filter(json -> json.path("stages").isArray())
                 .map(json -> new JobProgress(json.path("stages").valueStream()

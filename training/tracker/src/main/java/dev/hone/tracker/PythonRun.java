@@ -54,7 +54,7 @@ final class PythonRun implements RunListener {
 
     /**
      * Trackio finds a run by its name alone. So a new run gets a unique name, and only a run with a checkpoint continues
-     * the one that its folder names. Folders of earlier versions name none.
+     * the one that its folder names.
      */
     private Map<String, String> trackioRun(String folder) {
         if (!settings.resume() || new CheckpointFolder(settings.out(), warning -> {}).steps().isEmpty()) {

@@ -370,7 +370,7 @@ public final class RewardModel implements Model {
         int[] read = IntStream.range(0, sequences)
                 .map(n -> pooling == Pooling.LAST ? last(rows.packed(), n) : starts[n])
                 .toArray();
-        // Fewer rows would change the dropout masks of a stored run.
+        // Dropout masks depend on the number of rows, so with dropout all rows pass.
         boolean readsAll = tape.drops() && options.dropout();
         return Pooling.select(tape,
                 hidden(tape, rows,

@@ -276,7 +276,7 @@ final class ReferenceAttention implements Attention {
         private record Size(int queries, int keys) {
             static Size of(Plan plan, int sequence, Device device) {
                 // A CPU computes in a wide type, which needs no kernel for each shape.
-                // Other sizes would change the dropout masks of stored runs.
+                // Dropout masks depend on the size, so they keep one rule on all devices.
                 boolean fine = device.isCpu() && plan.dropout() == 0 && (plan.dtype() == DType.FLOAT64
                         ? plan.ahead(sequence) + plan.length(sequence) <= 8
                         : !plan.causal() && (plan.dtype() == DType.FLOAT32 || plan.shape().scores().fuses()));

@@ -24,7 +24,7 @@ final class SettingRules {
     static final String SHARDING = "sharding";
     private static final String REHEARSAL = "rehearsal_rows";
     private static final String SPLIT = "eval_split";
-    /** All keys that {@code hone train} chooses or has chosen for stored runs, in the order in which it prints them. */
+    /** All keys that {@code hone train} chooses, or keeps when it resumes, in the order in which it prints them. */
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
             "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",

@@ -88,7 +88,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
 
     static double repetition(String answer) { return Repetition.ofPhrases(answer.toLowerCase(Locale.ROOT)); }
 
-    /** The range that a reward model has stored; empty for models of other programs and of earlier versions. */
+    /** The range that a reward model has stored; empty if it has none, like the models of other programs. */
     public static Optional<AnswerRange> read(Path model) {
         return read(TrainingRecord.read(model).settings().json().path(KEY));
     }

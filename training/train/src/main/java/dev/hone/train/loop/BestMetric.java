@@ -50,7 +50,7 @@ public final class BestMetric {
         return value.isEmpty() ? patience : patience.and(StateDict.ofValues(Map.of(UNIT, unit)));
     }
 
-    /** Takes the values of a checkpoint, or returns a warning if they have another unit. Earlier versions stored none. */
+    /** Takes the values of a checkpoint, or returns a warning if they have another unit. */
     public Optional<String> resume(CheckpointState state) {
         Object former = state.values().getOrDefault(UNIT, unit);
         if (!unit.equals(former)) {

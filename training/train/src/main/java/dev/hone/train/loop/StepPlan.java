@@ -13,8 +13,7 @@ import dev.hone.train.data.Microbatches;
  * @param to end of the run (exclusive)
  * @param weights digests of model folders
  * @param start in rows from files, from which the steps have their current size
- * @param sharesPrefixes false if a version that computed all rows separately began the run
  * @param plannedTokens of the largest micro-batch in the memory plan
  */
 public record StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
-        DataPosition start, boolean sharesPrefixes, int plannedTokens) {}
+        DataPosition start, int plannedTokens) {}

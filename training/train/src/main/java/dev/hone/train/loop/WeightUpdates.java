@@ -99,7 +99,7 @@ public final class WeightUpdates implements Stateful {
         return StateDict.NONE.with(IDLE, StateDict.ofValues(state));
     }
 
-    /** Checkpoints of earlier versions do not have this state. Their steps count as updates. */
+    /** A checkpoint without this state has had an update. */
     @Override public void loadStateDict(StateDict given) {
         StateDict state = given.part(IDLE);
         changed = !state.has("steps");

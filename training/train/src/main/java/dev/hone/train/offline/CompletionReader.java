@@ -53,7 +53,7 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
     Outputs outputs(Tape tape, List<Example> examples) {
         long read = new ReadTokens(examples).total();
         TokenBatch rows = Batch.input(examples, policy);
-        // Fewer rows would change the dropout masks of a stored run.
+        // Dropout masks depend on the number of rows, so with dropout all rows pass.
         ForwardOptions pass = tape.drops() && options.dropout() ? options : options.reading(rows.rowMap().predicting());
         FusedCrossEntropy.Readings readings = policy.head().readings(tape, policy.hidden(tape, rows, pass), rows,
                 new TokenHead.Reading(temperature, false).only(statistics));

@@ -277,7 +277,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     @Override public void loadStateDict(StateDict state) {
         maker.loadStateDict(state.part("maker"));
         StateDict stored = state.part(POSITION);
-        if (stored.has(OFFSET)) { // missing in checkpoints of earlier versions
+        if (stored.has(OFFSET)) {
             long used = stored.whole(OFFSET) + next / stored.whole(STEPS) / stored.whole(CYCLE) * stored.whole(PROMPTS);
             offset += used - position(next / rollouts.steps());
             boolean resized = units().entrySet().stream()

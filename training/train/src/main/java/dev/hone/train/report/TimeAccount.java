@@ -89,7 +89,7 @@ public final class TimeAccount implements Stateful {
         return byKey;
     }
 
-    /** The seconds in the manifest of a run; empty if an earlier version wrote it, or if the run was killed. */
+    /** The seconds in the manifest of a run; empty if it has none, as after the run was killed. */
     public static Map<String, Double> read(Path run) { return StoredManifest.read(run).numbers(KEY); }
 
     public static double total(Map<String, Double> seconds) {

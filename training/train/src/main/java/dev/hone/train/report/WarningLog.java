@@ -45,7 +45,7 @@ public final class WarningLog implements RunListener {
                 .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The warnings in a folder. Empty if it has no readable file, like the folders of earlier versions. */
+    /** The warnings in a folder. Empty if it has no readable file. */
     public static Optional<List<Notice>> read(Path folder) {
         List<Notice> warnings = new ArrayList<>();
         try {

@@ -119,7 +119,7 @@ final class JobRun implements Run, AutoCloseable {
         steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
                 resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
-                true, memory.stepTokens()));
+                memory.stepTokens()));
         return steps();
     }
 

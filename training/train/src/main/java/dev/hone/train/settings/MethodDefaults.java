@@ -12,7 +12,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * The defaults of one method, from {@code defaults.yaml}. LoRA has a higher learning rate. If {@code out} contains a
- * run, the defaults of that run apply, so that runs and pipelines of earlier versions can resume after defaults have
+ * run, the defaults of that run apply, so that runs and pipelines can resume after defaults have
  * changed.
  */
 record MethodDefaults(Map<String, String> ofMethod) implements Defaults {

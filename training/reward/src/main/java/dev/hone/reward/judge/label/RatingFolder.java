@@ -113,7 +113,7 @@ public record RatingFolder(Path path) {
         }).toList();
     }
 
-    /** Each set that people have ever rated here. For sets that earlier versions replaced, the page has the texts. */
+    /** Each set that people have ever rated here. If only the page has a set, the texts come from there. */
     public List<Ranking> rated() {
         Map<String, AnswerSet> sets = new TreeMap<>();
         Stream.of(asked(), read(formerFile(), AnswerSet::of),

@@ -45,7 +45,7 @@ public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep 
         EpochBatches batches = new EpochBatches(mix.rows(), mix.order(), new EpochBatches.Plan(mix.rowsPerStep(), 1,
                 steps.microbatches().tokens(), true, seed, mix.sharing(), DataPosition.START), RowColumns.NONE,
                 Long.MAX_VALUE);
-        // In a wide type, the products take most of a pass's time, and stored runs must keep their rounding.
+        // In a wide type, the products take most of a pass's time.
         int joined = policy.dtype() == policy.dtype().wide() ? 0 : steps.plannedTokens();
         return new MixedStep(method, batches,
                 new TokenStep(policy, inputs -> likelihood.compute(inputs).mul(mix.weight()), steps.options()), mix,
