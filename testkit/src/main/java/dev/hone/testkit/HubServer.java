@@ -45,6 +45,7 @@ public final class HubServer implements AutoCloseable {
     private final HttpServer storage;
     private volatile int partSize;
     private volatile int pageSize = 1000;
+    private volatile boolean trees = true;
     private volatile long claimed = -1;
     private volatile boolean privateByDefault;
     private volatile String overloaded = "";
@@ -220,6 +221,9 @@ public final class HubServer implements AutoCloseable {
     /** The most files in the description of a repository, and in a page of its tree. */
     public void pageSize(int files) { pageSize = files; }
 
+    /** Whether the route for the tree of files exists. Some mirrors lack it. */
+    public void trees(boolean exist) { trees = exist; }
+
     /** Deletes a repository. */
     public void remove(String repository) { repositories.remove(repository); }
 
@@ -390,6 +394,7 @@ public final class HubServer implements AutoCloseable {
     }
 
     private Answer tree(Map<String, String> files, URI request) {
+        if (!trees) { return Answer.refused(404, "", "no such route"); }
         var tree = JSON.createArrayNode();
         files.forEach((name, digest) -> {
             long size = contents.file(digest).toFile().length();

@@ -52,7 +52,8 @@ class ExportCommandTest {
         assertThat(answer(file)).isEqualTo(answer(adapter));
         assertThat(folder.resolve("whole.gguf.Modelfile")).content().startsWith("FROM ./whole.gguf\nPARAMETER")
                 .contains("PARAMETER temperature 0.0\nPARAMETER top_k 1\n");
-        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("adapter", "hf", "whole.gguf",
+        assertThat(folder.toFile().list((_, name) -> !name.startsWith("."))).containsExactlyInAnyOrder("adapter", "hf",
+                "whole.gguf",
                 "whole.gguf.Modelfile");
     }
 

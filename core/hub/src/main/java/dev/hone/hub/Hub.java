@@ -274,7 +274,7 @@ public final class Hub {
         return files.stream().limit(wanted == Setting.Names.MODEL ? 1 : files.size()).map(snapshot::resolve).toList();
     }
 
-    /** A cached model also opens if only the files of sentence-transformers are missing and cannot be fetched. */
+    /** The files of sentence-transformers say how a model reads texts, so a cached copy without them is refused. */
     private void fetchModel(List<String> files, HubSettings settings, Download download) {
         boolean cached = files.stream()
                 .allMatch(file -> Selection.isOfSentenceModel(file) || Files.exists(download.snapshot().resolve(file)));
@@ -282,8 +282,10 @@ public final class Hub {
             fetch(files, settings, download);
         } catch (HubException missing) {
             if (!cached) { throw missing; }
-            Notice.warning("model", missing.getMessage() + ". Without the files of sentence-transformers, Hone may not"
-                    + " read texts as the model was trained").sendTo(lines);
+            throw new HubException(
+                    missing.getMessage() + ". Without the files of sentence-transformers, the model can give"
+                            + " wrong scores. To use it without them, give the folder " + download.snapshot(),
+                    missing);
         }
     }
 
@@ -365,9 +367,10 @@ public final class Hub {
                     .map(entry -> entry.path("path").asString("")).sorted()
                     .forEach(path -> files.addObject().put("rfilename", path));
         } catch (HubException refused) { // a mirror without this route
-            Notice.warning("hub_listing",
-                    "the list of files of " + name + " may be incomplete, because " + tree + " was refused")
-                    .sendTo(lines);
+            // A model names the files that it needs, but nothing shows that rows are missing.
+            if (!kind.startsWith("datasets")) { return; }
+            throw new HubException("the list of files of " + name + " may be incomplete, and " + tree + " failed: "
+                    + refused.getMessage() + ". Try again, or download the files and give their folder", refused);
         }
     }
 }

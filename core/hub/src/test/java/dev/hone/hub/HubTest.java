@@ -125,17 +125,14 @@ class HubTest {
             Files.delete(folder.resolve(file));
         }
         variables.put("HF_HUB_OFFLINE", "1");
-        assertThat(model()).isEqualTo(folder);
-        assertThat(told.getLast()).contains("modules.json", "HF_HUB_OFFLINE", "Without the files of sentence");
+        refused(Names.MODEL, "org/model", "modules.json", "HF_HUB_OFFLINE", "give the folder " + folder);
         variables.remove("HF_HUB_OFFLINE");
         assertThat(model()).isEqualTo(folder);
         assertThat(modules).allMatch(file -> Files.exists(folder.resolve(file)));
 
         server.close();
-        told.clear();
         Files.delete(folder.resolve("modules.json"));
-        assertThat(model()).isEqualTo(folder);
-        assertThat(told.getLast()).contains("Without the files of sentence");
+        refused(Names.MODEL, "org/model", "Without the files of sentence");
         Files.delete(folder.resolve("model.safetensors"));
         refused(Names.MODEL, "org/model", "org/model");
     }
@@ -455,6 +452,9 @@ class HubTest {
         server.pageSize(2);
         server.put("datasets/org/rows", Access.ALL, IntStream.range(0, 5).boxed()
                 .collect(Collectors.toMap(i -> "data/train-0000" + i + "-of-00005.jsonl", i -> bytes("row " + i))));
+        server.trees(false);
+        refused(Names.DATASET, "org/rows", "may be incomplete", "give their folder");
+        server.trees(true);
         assertThat(hub().fetch(Names.DATASET, name("org/rows"))).hasSize(5);
         variables.put("HF_HUB_OFFLINE", "1");
         assertThat(hub().fetch(Names.DATASET, name("org/rows"))).hasSize(5);
