@@ -1,8 +1,10 @@
 package dev.hone.serve;
 
 import module java.base;
+import dev.hone.config.io.JsonLimits;
 import dev.hone.config.Nearest;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,6 +25,8 @@ public final class Fields {
         JsonNode node;
         try {
             node = Json.MAPPER.readTree(body);
+        } catch (StreamConstraintsException beyond) {
+            throw ApiException.badRequest("the body has " + JsonLimits.describe(beyond));
         } catch (JacksonException mistake) {
             String where = mistake.getLocation() == null
                     ? ""

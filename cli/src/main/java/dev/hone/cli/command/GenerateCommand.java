@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.text.DataException;
 import dev.hone.cli.Command;
 import dev.hone.cli.DraftSettings;
 import dev.hone.cli.ReplyStream;
@@ -218,9 +219,14 @@ public final class GenerateCommand extends Command implements Stage {
             List<NamedReward> rewards, Terminal terminal) {
         boolean writesRows() { return settings.json() || settings.out().isPresent() || settings.pairs(); }
 
-        private List<PromptTokens> tokens() {
-            return PromptTokens.of(prompts.stream()
-                    .map(sample -> generator.prompts().encode((Passage.Dialogue) sample.prompt())).toList());
+        private List<PromptTokens> tokens() { return PromptTokens.of(prompts.stream().map(this::ids).toList()); }
+
+        private int[] ids(Sample sample) {
+            try {
+                return generator.prompts().encode((Passage.Dialogue) sample.prompt());
+            } catch (DataException e) {
+                throw settings.data().isEmpty() ? e : sample.origin().at(e, Optional.empty());
+            }
         }
 
         /** Prints the only completion while it is generated. */

@@ -43,7 +43,7 @@ final class ScoreRun {
         this.scorer = new Scorer(model.model(), settings.microbatchTokens());
         this.window = settings.window(model.positions());
         LossMode mode = settings.lossMode(dataset);
-        this.whole = model.encoder(EncodeOptions.of(mode, Integer.MAX_VALUE));
+        this.whole = model.encoder(EncodeOptions.of(mode, Math.max(window, window + 1))); // shows if a row is longer
         this.cut = model.encoder(EncodeOptions.of(mode, window));
     }
 

@@ -71,6 +71,19 @@ class ServedScoresTest {
     }
 
     @Test
+    void aVeryLongAnswerIsRefusedOrCut() throws IOException {
+        try (RunningCommand server = serve()) {
+            String log = "It is late. ".repeat(400_000);
+            assertThat(post(server, "/v1/score", Map.of("text_1", "Log?", "text_2", log)).toString())
+                    .contains("characters, which is far too long");
+            Function<String, Object> cut = text -> Map.of("text_1", "Log?", "text_2", text, "truncate_prompt_tokens",
+                    64);
+            assertThat(numbers(post(server, "/v1/score", cut.apply(log)).path("data"), "/score")).isEqualTo(
+                    numbers(post(server, "/v1/score", cut.apply(log.substring(0, 3000))).path("data"), "/score"));
+        }
+    }
+
+    @Test
     void allRoutesGiveTheScoresOfTheCommand() throws IOException {
         double[] pairs = scored(answer -> Map.of("prompt", "Capital?", "completion", answer));
         double[] texts = scored(answer -> Map.of("text", answer));

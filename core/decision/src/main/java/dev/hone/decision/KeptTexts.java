@@ -21,13 +21,15 @@ public record KeptTexts(String first, String text, boolean cut) {
      */
     public static KeptTexts of(String first, String separator, String text, int window, ToIntFunction<String> tokens) {
         int room = Math.max(1, window - SPECIAL_TOKENS);
-        String prompt = first;
+        LongTexts texts = new LongTexts(tokens);
+        String prompt = texts.start(first, window);
+        String start = texts.start(text, window);
         if (!first.isEmpty()) {
             room = Math.max(2, room - tokens.applyAsInt(separator));
-            prompt = cut(first, Math.max(room / 2, room - tokens.applyAsInt(text)), tokens);
+            prompt = cut(prompt, Math.max(room / 2, room - tokens.applyAsInt(start)), tokens);
             room = Math.max(1, room - tokens.applyAsInt(prompt));
         }
-        String kept = cut(text, room, tokens);
+        String kept = cut(start, room, tokens);
         return new KeptTexts(prompt, kept, prompt.length() + kept.length() < first.length() + text.length());
     }
 

@@ -60,7 +60,7 @@ public record RowLayout(Marks marks, Frame frame, String prefix, String separato
         ToIntFunction<String> count = each -> each.isEmpty() ? 0 : tokenizer.apply(each).length;
         KeptTexts kept = cutsEnds
                 ? KeptTexts.of(first, separator, text, window - count.applyAsInt(prefix), count)
-                : new KeptTexts(first, text, false);
+                : withoutStart(first, text, new LongTexts(count));
         boolean single = kept.first().isEmpty();
         String prompt = frame.before + (single ? "" : content(prefix + kept.first() + separator)) + frame.between;
         String answer = content(single ? prefix + kept.text() : kept.text()) + frame.after;
@@ -73,6 +73,17 @@ public record RowLayout(Marks marks, Frame frame, String prefix, String separato
         return common == head.length || frame.wholeText
                 ? fitted(Arrays.copyOf(whole, common), Arrays.copyOfRange(whole, common, whole.length), kept.cut())
                 : fitted(head, tokenizer.apply(answer), kept.cut());
+    }
+
+    /** The part of a reward model's texts that is tokenized. */
+    private KeptTexts withoutStart(String first, String answer, LongTexts texts) {
+        if (texts.exceeds(answer, window)) {
+            throw new IllegalArgumentException(
+                    "the answer has " + answer.length() + " characters, but the model reads at"
+                            + " most " + window + " tokens: shorten or split it");
+        }
+        String end = texts.end(first, window);
+        return new KeptTexts(end, answer, end.length() < first.length());
     }
 
     private String content(String text) {

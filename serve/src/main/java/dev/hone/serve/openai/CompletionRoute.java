@@ -3,6 +3,7 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.serve.ApiException;
@@ -114,12 +115,20 @@ final class CompletionRoute {
         List<JsonNode> all = several ? prompt.valueStream().toList() : List.of(prompt);
         if (all.size() > MOST_PROMPTS) { throw body.wrong("prompt", "at most " + MOST_PROMPTS + " prompts"); }
         return all.stream().map(each -> {
-            if (each.isString()) { return TokenRoutes.encode(body, model, each.stringValue()); }
+            if (each.isString()) { return fitting(TokenRoutes.encode(body, model, each.stringValue()), model); }
             if (!each.isArray() || each.isEmpty() || each.valueStream().anyMatch(id -> !id.isInt())) {
                 throw body.wrong("prompt", "a text, a list of texts, a list of token ids or a list of such lists");
             }
             return each.valueStream().mapToInt(JsonNode::intValue).toArray();
         }).toList();
+    }
+
+    /** Refuses a long prompt before the next ones are tokenized. */
+    private static int[] fitting(int[] ids, LocalModel model) {
+        return Answering.begun(() -> {
+            if (ids.length > model.positions()) { throw new PromptTooLongException(ids.length, model.positions()); }
+            return ids;
+        });
     }
 
     private void stream(EventStream stream, Answer answer, boolean usage) throws IOException {

@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.config.io.JsonLimits;
 import dev.hone.rollout.chat.TextFormat;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -80,7 +81,7 @@ public final class ResponseFormat {
         try {
             return value.isString() ? Json.MAPPER.readTree(value.stringValue()) : value;
         } catch (JacksonException mistake) {
-            throw body.wrong(field, "JSON: " + mistake.getOriginalMessage());
+            throw body.wrong(field, "JSON: " + JsonLimits.describe(mistake));
         }
     }
 }

@@ -124,7 +124,8 @@ public final class ScoringModel implements AutoCloseable {
         };
     }
 
-    private String cut(String text, int tokens, boolean keepsEnd) {
+    private String cut(String whole, int tokens, boolean keepsEnd) {
+        String text = keepsEnd ? tokenizer.longTexts().end(whole, tokens) : tokenizer.longTexts().start(whole, tokens);
         TokenSpans spans = tokenizer.encodeWithSpans(text);
         if (spans.size() <= tokens) { return text; }
         return keepsEnd

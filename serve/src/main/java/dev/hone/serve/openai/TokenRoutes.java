@@ -3,6 +3,7 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Request;
@@ -25,9 +26,11 @@ final class TokenRoutes {
 
     /** Encodes a text with the tokenizer's special tokens, unless the request switches them off. */
     static int[] encode(Fields body, LocalModel model, String text) {
-        return body.flag("add_special_tokens").orElse(true)
-                ? model.tokenizer().encodeWithSpecialTokens(text)
-                : model.tokenizer().encode(text);
+        boolean special = body.flag("add_special_tokens").orElse(true);
+        return Answering.begun(() -> {
+            PromptTooLongException.refuseLong(model.tokenizer(), text, model.positions());
+            return special ? model.tokenizer().encodeWithSpecialTokens(text) : model.tokenizer().encode(text);
+        });
     }
 
     Response tokenize(Request request) throws IOException {

@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.runtime.classify.TextClassifier;
@@ -72,7 +73,8 @@ final class ClassQuestions {
         String text = (first.isEmpty() ? "" : first + "\n") + ClassColumns.text(row);
         Sample question = new Sample(new Passage.Dialogue(List.of(Message.user(text))), List.of(), Map.of(),
                 first.isEmpty() ? row.fields() : RowTexts.with(row.fields(), FIRST, first), row.origin(), expected);
-        return new PromptRow(index, question, classifier.text().tokenizer().encode(text));
+        Tokenizer tokenizer = classifier.text().tokenizer();
+        return new PromptRow(index, question, tokenizer.encode(tokenizer.longTexts().start(text, 1)));
     }
 
     /** The labels of a text as one answer. */

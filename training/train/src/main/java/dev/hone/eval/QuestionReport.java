@@ -52,7 +52,7 @@ final class QuestionReport {
                         + " tokens (max_completion_length), which no model can give",
                         answered.stream()
                                 .filter(question -> question.expected().stream()
-                                        .allMatch(text -> tokenizer.encode(text).length > longest))
+                                        .allMatch(text -> tokenizer.longTexts().count(text) > longest))
                                 .map(Question::place).toList()),
                 Finding.of("questions or answers with decomposed accents (Unicode NFD) or no-break spaces, which a"
                         + " model reads as other characters",

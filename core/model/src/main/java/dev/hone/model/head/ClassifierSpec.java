@@ -104,7 +104,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
      * @param first empty for a single text. A classifier of single texts reads it as the beginning of the text.
      */
     public Input input(String first, String text, Tokenizer tokenizer, int window) {
-        ToIntFunction<String> tokens = each -> each.isEmpty() ? 0 : tokenizer.encode(each).length;
+        ToIntFunction<String> tokens = tokenizer.longTexts().counter();
         KeptTexts kept = KeptTexts.of(first, readsPairs() ? separator : "", text, window - tokens.applyAsInt(prefix),
                 tokens);
         return new Input(Sample.labelled(new Passage.Plain(kept.first().isEmpty() ? "" : kept.first() + separator),

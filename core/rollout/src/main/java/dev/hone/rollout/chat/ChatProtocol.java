@@ -64,7 +64,7 @@ public final class ChatProtocol {
     public ChatProtocol(Tokenizer tokenizer, Optional<ChatTemplate> template, GenerationDefaults defaults,
             int positions) {
         this.tokenizer = tokenizer;
-        this.prompts = Prompts.of(tokenizer, template);
+        this.prompts = Prompts.of(tokenizer, template, positions);
         this.defaults = defaults;
         this.positions = positions;
         this.ends = EndTokens.of(defaults, tokenizer, template);
@@ -205,6 +205,7 @@ public final class ChatProtocol {
         int[] prompt = prompts.encode(written, opening);
         List<int[]> replies = new ArrayList<>();
         for (String choice : choices) { // the tokens of a text can depend on the text before it
+            PromptTooLongException.refuseLong(tokenizer, choice, positions);
             int[] whole = prompts.encode(written, opening + choice);
             if (whole.length >= positions) { throw new PromptTooLongException(whole.length, positions); }
             replies.add(Arrays.mismatch(prompt, whole) == prompt.length

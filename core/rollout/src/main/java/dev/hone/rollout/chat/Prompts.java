@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.decision.LongTexts;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
@@ -18,9 +19,9 @@ import dev.hone.text.tokenizer.Tokenizer;
  * Converts conversations to tokens. Only the template can produce special tokens. If a message contains the name of a
  * special token, it is encoded as plain text, so it cannot end a turn or start another one.
  */
-record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern special) {
-    static Prompts of(Tokenizer tokenizer, Optional<ChatTemplate> template) {
-        return new Prompts(tokenizer, template, tokenizer.vocabulary().specialNames());
+record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern special, int positions) {
+    static Prompts of(Tokenizer tokenizer, Optional<ChatTemplate> template, int positions) {
+        return new Prompts(tokenizer, template, tokenizer.vocabulary().specialNames(), positions);
     }
 
     /**
@@ -35,6 +36,7 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
      * @param from index of the first character
      */
     int[] encode(RenderedText rendered, List<Message> messages, int from) {
+        PromptTooLongException.refuseLong(tokenizer, rendered.text().substring(from), positions);
         return encode(new Written(rendered.text().substring(from), cuts(rendered, messages).stream()
                 .filter(cut -> cut > from).map(cut -> cut - from).toList()));
     }
@@ -45,6 +47,12 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
      */
     Written write(ChatRequest request) {
         List<Message> messages = request.messages();
+        // shorter messages are checked after the rendering, because a template can drop their reasoning
+        messages.forEach(message -> {
+            if (message.content().length() > LongTexts.MOST) {
+                PromptTooLongException.refuseLong(tokenizer, message.content(), positions);
+            }
+        });
         List<Message> later = messages.stream().skip(1).filter(message -> message.role() == Role.SYSTEM).toList();
         try {
             Written written = write(request, messages);
@@ -71,6 +79,7 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
                 ? chosen.render(messages, new ChatTemplate.Options(false, true, tools, request.variables()))
                 : ConversationRenderer.ofTexts(chosen).withTools(tools).withVariables(request.variables())
                         .render(messages, true);
+        PromptTooLongException.refuseLong(tokenizer, rendered.text(), positions);
         return new Written(rendered.text(), cuts(rendered, messages));
     }
 

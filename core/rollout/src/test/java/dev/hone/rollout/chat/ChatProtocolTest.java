@@ -104,7 +104,7 @@ class ChatProtocolTest {
         ChatTemplate template = ChatTemplate
                 .parse("{% for m in messages %}{% if m.role == 'system' and not loop.first %}"
                         + later + "{% else %}[{{ m.content }}]{% endif %}{% endfor %}");
-        return Prompts.of(TOKENIZER, Optional.of(template)).write(new ChatRequest(
+        return Prompts.of(TOKENIZER, Optional.of(template), 4096).write(new ChatRequest(
                 List.of(Message.system("Be brief."), Message.user("Hi"), Message.system("Use French.")),
                 ReplyOptions.DEFAULT)).text();
     }

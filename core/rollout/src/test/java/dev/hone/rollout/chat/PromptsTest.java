@@ -12,7 +12,8 @@ class PromptsTest {
     void theBeginningOfAReplyKeepsTheTokensOfThePrompt() {
         Tokenizer tokenizer = Tokenizer.load(Golden.root().resolve("tokenizers/qwen_bytelevel"));
         assertThat(tokenizer.encode(".\n")).hasSize(1);
-        int[] ids = Prompts.of(tokenizer, Optional.empty()).encode(new Prompts.Written("Yes.", List.of()), "\nNo");
+        int[] ids = Prompts.of(tokenizer, Optional.empty(), 4096).encode(new Prompts.Written("Yes.", List.of()),
+                "\nNo");
         assertThat(ids).startsWith(tokenizer.encode("Yes."));
         assertThat(tokenizer.decode(ids)).isEqualTo("Yes.\nNo");
     }

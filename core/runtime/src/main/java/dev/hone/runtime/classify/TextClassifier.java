@@ -150,6 +150,7 @@ public final class TextClassifier implements AutoCloseable {
 
     /** @throws PromptTooLongException if the model would not read the whole text */
     public void requireFits(String whole) {
+        PromptTooLongException.refuseLong(text.tokenizer(), whole, window);
         if (!input(Sample.document(whole)).cut()) { return; }
         throw new PromptTooLongException(text.tokenizer().encode(whole).length + KeptTexts.SPECIAL_TOKENS, window);
     }

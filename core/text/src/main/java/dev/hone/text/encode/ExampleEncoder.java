@@ -3,6 +3,7 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.LongTexts;
 import dev.hone.decision.ReasoningFilter;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -39,7 +40,7 @@ public final class ExampleEncoder {
     /** Samples that are encoded in parallel. Only their results must fit the heap together. */
     private static final int BLOCK = 2048;
 
-    private final Tokenizer tokenizer;
+    private final WindowTokenizer tokenizer;
     private final @Nullable ConversationRenderer renderer;
     private final EncodeOptions options;
     private final PlainTokens plain;
@@ -60,11 +61,11 @@ public final class ExampleEncoder {
             Optional<ScorerInput> scored, Consumer<Sample> observer) {
         ScorerInput input = scored.orElse(ScorerInput.PLAIN);
         this.scores = scored.isPresent();
-        this.tokenizer = tokenizer;
+        this.tokenizer = new WindowTokenizer(tokenizer, options.maxLength());
         this.renderer = renderer.orElse(null);
         this.options = options;
-        this.plain = new PlainTokens(tokenizer, input.endToken() == ScorerInput.Mark.AUTO);
-        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, !scores);
+        this.plain = new PlainTokens(this.tokenizer, input.endToken() == ScorerInput.Mark.AUTO);
+        this.parts = new PartsEncoder(this.tokenizer, this.renderer, plain, !scores);
         this.scorer = new ScorerParts(input, parts, observer);
         this.plainTurns = renderer.<UnaryOperator<Sample>>map(one -> new RewrittenSamples(one)::plain)
                 .orElse(UnaryOperator.identity());
@@ -116,7 +117,7 @@ public final class ExampleEncoder {
         BitSet cutImages = new BitSet();
         attempts(dataset, sample -> whole(sample, dialogues), problem -> true, (attempt, place) -> {
             Encoded whole = attempt.row().orElseThrow();
-            lengths[place] = whole.length();
+            lengths[place] = length(dataset, place, whole);
             if (losesImage(whole)) {
                 cutImages.set(place);
                 if (problems.size() < EXAMPLES) {
@@ -146,6 +147,15 @@ public final class ExampleEncoder {
                 lengths, problems));
     }
 
+    /** The tokens of a row before truncation. Those of a very long row are estimated, because it lacks its middle. */
+    private int length(Dataset dataset, int place, Encoded whole) {
+        if (whole.length() <= options.maxLength()) { return whole.length(); }
+        Sample sample = dataset.samples().get(place);
+        return LongSamples.characters(sample) <= LongTexts.LONG
+                ? whole.length()
+                : Math.max(whole.length(), tokenizer.source().longTexts().count(LongSamples.text(sample)));
+    }
+
     private static List<Origin> origins(Dataset dataset, int[] places) {
         return RowList.map(RowList.part(dataset.samples(), places), Sample::origin);
     }
@@ -159,7 +169,7 @@ public final class ExampleEncoder {
 
     /** @param among whether there are dialogues in the dataset too, in which case plain texts are trained completely */
     private Encoded whole(Sample given, boolean among) {
-        Encoded whole = weighted(prepared(given), among);
+        Encoded whole = weighted(prepared(LongSamples.renderable(given, options.maxLength())), among);
         ImageTokens.clearWeights(whole.ids(), whole.weight());
         return whole;
     }
@@ -268,7 +278,19 @@ public final class ExampleEncoder {
     /** @param shortened whether the prompt was truncated */
     private record Fitted(Example example, boolean shortened) {}
 
-    private Fitted fitted(Sample given, DataKind kind) {
+    private Fitted fitted(Sample sample, DataKind kind) {
+        long characters = LongSamples.characters(sample);
+        if (characters > LongTexts.MOST) { throw LeftOutException.farTooLong(characters, options.maxLength()); }
+        try {
+            return ofKind(sample, kind);
+        } catch (LeftOutException e) { // its message would count only the tokens of a very long text's start and end
+            throw e.tooLong && characters > LongTexts.LONG
+                    ? LeftOutException.farTooLong(characters, options.maxLength())
+                    : e;
+        }
+    }
+
+    private Fitted ofKind(Sample given, DataKind kind) {
         Optional<Sample> apart = AnswerPrompt.rejected(given);
         if (apart.isPresent()) { return apart(given.withAnswers(List.of(given.answers().getFirst())), apart.get()); }
         Sample sample = prepared(given);

@@ -57,8 +57,9 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
 
     /** @throws DataException if the passage has an image that the model cannot see */
     void requireSupport(Passage passage) {
-        if (passage instanceof Passage.Plain(String text)) { ImageTokenizer.requireSupport(tokenizer, text); }
-        passage.messages().forEach(message -> ImageTokenizer.requireSupport(tokenizer, message.content()));
+        Tokenizer source = tokenizer instanceof WindowTokenizer window ? window.source() : tokenizer;
+        if (passage instanceof Passage.Plain(String text)) { ImageTokenizer.requireSupport(source, text); }
+        passage.messages().forEach(message -> ImageTokenizer.requireSupport(source, message.content()));
     }
 
     /** A text, or the only message of a dialogue. Several messages and tools need a template. */
@@ -206,14 +207,15 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         Parts fitted(int window, OptionalInt bos) {
             if (prompt.length >= window) {
                 throw new LeftOutException("the prompt has " + prompt.length + " tokens and max_length is "
-                        + window + ", which leaves no room for the answer" + wayOut(), true);
+                        + window + ", which leaves no room for the answer" + LeftOutException.WAY_OUT, true);
             }
             int space = window - longest();
             if (prompt.length <= space) { return this; }
             if (space < 1) {
                 throw new LeftOutException(
                         "the answer has " + longest() + " tokens and max_length is " + window
-                                + ", which leaves no room for the prompt; answers are never truncated" + wayOut(),
+                                + ", which leaves no room for the prompt; answers are never truncated"
+                                + LeftOutException.WAY_OUT,
                         true);
             }
             if (ImageTokens.any(prompt, 0, prompt.length - space + 1)) {
@@ -222,11 +224,6 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
             int[] kept = Arrays.copyOfRange(prompt, prompt.length - space, prompt.length);
             if (space > 1 && bos.isPresent() && prompt[0] == bos.getAsInt()) { kept[0] = prompt[0]; }
             return new Parts(kept, answers, true);
-        }
-
-        private static String wayOut() {
-            return "; raise max_length if the model supports longer rows, shorten the text, or skip such rows with"
-                    + " skip_long_rows: true";
         }
 
         /**

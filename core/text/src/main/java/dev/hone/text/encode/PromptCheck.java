@@ -2,6 +2,7 @@ package dev.hone.text.encode;
 
 import module java.base;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.LongTexts;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
@@ -82,6 +83,7 @@ public final class PromptCheck {
 
     /** Empty if the replies of a row follow their prompts. */
     Optional<Cause> cause(Sample given) {
+        if (LongSamples.characters(given) > LongTexts.LONG) { return Optional.empty(); }
         Sample sample;
         int[] trained;
         try {

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -17,16 +18,24 @@ import dev.hone.text.tokenizer.Tokenizer;
  */
 public final class PromptEncoder {
     private final PartsEncoder parts;
+    private final int positions;
     private final UnaryOperator<Message> asking;
 
     /** @param template of the training; empty for plain text */
     public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template) {
-        this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
-                new PlainTokens(tokenizer), true), UnaryOperator.identity());
+        this(tokenizer, template, Integer.MAX_VALUE);
     }
 
-    private PromptEncoder(PartsEncoder parts, UnaryOperator<Message> asking) {
+    /** @param positions the model's context length; prompts far beyond it are refused before they are tokenized */
+    @Internal
+    public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template, int positions) {
+        this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
+                new PlainTokens(tokenizer), true), positions, UnaryOperator.identity());
+    }
+
+    private PromptEncoder(PartsEncoder parts, int positions, UnaryOperator<Message> asking) {
         this.parts = parts;
+        this.positions = positions;
         this.asking = asking;
     }
 
@@ -41,7 +50,7 @@ public final class PromptEncoder {
         boolean apart = ReplyProperties.apart(template.orElseThrow(() -> new DataException("found properties "
                 + properties + " without a chat template, expected the template of the training: name it with"
                 + " chat_template")));
-        return new PromptEncoder(parts, turn -> turn.role() == Role.USER
+        return new PromptEncoder(parts, positions, turn -> turn.role() == Role.USER
                 ? ReplyProperties.asked(turn, properties, apart)
                 : turn);
     }
@@ -59,10 +68,15 @@ public final class PromptEncoder {
      * A conversation with tools.
      *
      * @throws TemplateException if the template rejects them
-     * @throws DataException for several messages, or tools, without a template
+     * @throws DataException for several messages, or tools, without a template, and for a prompt that is far too long
      */
     public int[] encode(Passage.Dialogue conversation) {
         parts.requireSupport(conversation);
+        String text = conversation.messages().stream().map(Message::content).collect(Collectors.joining());
+        if (parts.tokenizer().longTexts().exceeds(text, positions)) {
+            throw new DataException("the prompt has " + text.length() + " characters, which is far more than the model"
+                    + " can read: shorten it");
+        }
         return parts.promptAlone(conversation.with(conversation.messages().stream().map(asking).toList()));
     }
 }

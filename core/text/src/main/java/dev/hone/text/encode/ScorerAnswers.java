@@ -100,7 +100,7 @@ final class ScorerAnswers {
         return foreign.calls().isEmpty() ? own : foreign;
     }
 
-    private static Message withText(Message turn, String text) {
+    static Message withText(Message turn, String text) {
         if (text.equals(turn.content())) { return turn; }
         Map<String, Object> extras = new HashMap<>(turn.extras());
         extras.remove("content"); // the former text in parts

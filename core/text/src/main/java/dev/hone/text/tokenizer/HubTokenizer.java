@@ -4,6 +4,7 @@ import module java.base;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.djl.huggingface.tokenizers.jni.CharSpan;
 import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
+import dev.hone.decision.LongTexts;
 import dev.hone.decision.TokenizerProperties;
 import dev.hone.text.DataException;
 
@@ -71,6 +72,10 @@ public final class HubTokenizer implements Tokenizer {
 
     /** Reads only the needed parts of a native encoding. The binding's own method copies every token's text too. */
     private <T> T run(String text, boolean addSpecialTokens, LongFunction<T> reader) {
+        if (text.length() > LongTexts.MOST) {
+            throw new DataException("a text has " + text.length() + " characters, expected at most " + LongTexts.MOST
+                    + ": shorten or split it");
+        }
         long encoding = TokenizersLibrary.LIB.encode(nativeTokenizer.getHandle(),
                 CodePoints.withoutUnpairedSurrogates(text), addSpecialTokens);
         try {

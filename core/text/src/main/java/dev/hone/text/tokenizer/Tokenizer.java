@@ -1,9 +1,14 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.Internal;
+import dev.hone.decision.LongTexts;
 import dev.hone.text.DataException;
 
-/** Converts text to token ids and back. Implementations are thread-safe and never pad, truncate or use the network. */
+/**
+ * Converts text to token ids and back. Implementations are thread-safe and never pad, truncate or use the network. A
+ * {@link HubTokenizer} refuses a text of more than 4 million characters with a {@link DataException}.
+ */
 public interface Tokenizer {
     /**
      * Opens the tokenizer of a model folder.
@@ -54,4 +59,8 @@ public interface Tokenizer {
     String decodeWithoutSpecialTokens(int[] ids);
 
     Vocabulary vocabulary();
+
+    /** Measures and cuts texts that may be too long to tokenize. */
+    @Internal
+    default LongTexts longTexts() { return new LongTexts(text -> text.isEmpty() ? 0 : encode(text).length); }
 }

@@ -99,7 +99,7 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
 
     public Optional<ChatTemplate> template() { return text.template(); }
 
-    public PromptEncoder prompts() { return new PromptEncoder(tokenizer(), template()); }
+    public PromptEncoder prompts() { return new PromptEncoder(tokenizer(), template(), positions()); }
 
     public ExampleEncoder encoder(EncodeOptions options) {
         return model instanceof RewardModel scorer

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.decision.LongTexts;
 import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
@@ -294,11 +295,13 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     /** Without the end token. */
     private static int length(Sample pair, ExampleEncoder encoder, ModelText text) {
         Passage answer = pair.answers().getFirst();
+        IntSupplier alone = () -> text.tokenizer().longTexts().count(answer.text());
+        if (pair.prompt().text().length() + answer.text().length() > LongTexts.LONG) { return alone.getAsInt(); }
         try {
             return encoder.encode(Sample.labelled(pair.prompt(), answer, Label.SCORE, 0), DataKind.GRADED).packed()
                     .trained() - 1;
         } catch (DataException unwritten) { // a stage can have its own template, and checks its rows before any training
-            return text.tokenizer().encode(answer.text()).length;
+            return alone.getAsInt();
         }
     }
 

@@ -155,7 +155,7 @@ public final class BertScore implements BatchReward, AutoCloseable {
 
     /** Encodes a text with special tokens, truncated to the length that the model supports. */
     int[] ids(String text) {
-        String bare = text.strip();
+        String bare = tokenizer.longTexts().start(text.strip(), encoder.longest());
         int[] ids = tokenizer.encodeWithSpecialTokens(blankFirst && !bare.isEmpty() ? " " + bare : bare);
         if (ids.length <= encoder.longest()) { return ids; }
         int[] cut = Arrays.copyOf(ids, encoder.longest());

@@ -187,7 +187,7 @@ final class CometModel implements AutoCloseable {
     }
 
     private int[] ids(String text) {
-        int[] ids = tokenizer.encodeWithSpecialTokens(text);
+        int[] ids = tokenizer.encodeWithSpecialTokens(tokenizer.longTexts().start(text, longest));
         if (ids.length <= longest) { return ids; }
         int[] cut = Arrays.copyOf(ids, longest);
         cut[longest - 1] = ids[ids.length - 1];

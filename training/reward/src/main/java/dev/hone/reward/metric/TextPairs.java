@@ -65,12 +65,12 @@ final class TextPairs implements AutoCloseable {
     private List<double[]> logits(List<List<String>> pairs, int longest) {
         List<double[]> found = new ArrayList<>();
         List<Row> rows = new ArrayList<>();
+        int most = Math.min(longest, model.backbone().longest());
         int tokens = 0;
         for (List<String> pair : pairs) {
-            Row row = joined(tokenizer.encodeWithSpecialTokens(pair.getFirst()),
-                    tokenizer.encodeWithSpecialTokens(pair.getLast()),
-                    model.backbone().config().modelType().matches(".*roberta|mpnet"),
-                    Math.min(longest, model.backbone().longest()));
+            Row row = joined(tokenizer.encodeWithSpecialTokens(tokenizer.longTexts().start(pair.getFirst(), most)),
+                    tokenizer.encodeWithSpecialTokens(tokenizer.longTexts().start(pair.getLast(), most)),
+                    model.backbone().config().modelType().matches(".*roberta|mpnet"), most);
             if (tokens + row.ids.length > BATCH_TOKENS && !rows.isEmpty()) {
                 found.addAll(read(rows));
                 rows.clear();

@@ -14,8 +14,6 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.Score;
 import dev.hone.reward.code.CodeRunner;
-import dev.hone.reward.code.CodeSettings;
-import dev.hone.reward.code.ProgramLimits;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
@@ -267,8 +265,7 @@ public final class Benchmark {
     private void program(Suite suite, List<Item> items, List<List<ReplyParts>> replies, Marks marks) {
         List<List<String>> answers = replies.stream().map(each -> each.stream().map(ReplyParts::answer).toList())
                 .toList();
-        CodeSettings python = new CodeSettings("python", "", "", settings.sandbox(), "", ProgramLimits.DEFAULT);
-        try (CodeRunner runner = new CodeRunner(python)) {
+        try (CodeRunner runner = ProgramTests.runner(settings.sandbox())) {
             new ProgramTests(runner).scores(suite, items.stream().map(Written.class::cast).toList(), answers)
                     .forEach(scores -> scores.forEach(marks::add));
         }

@@ -101,7 +101,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
         List<PromptRow> rows = RowList.spaced(all, SAMPLE);
         List<int[]> ids = rows.stream().map(PromptRow::ids).toList();
         int answer = rows.stream().map(PromptRow::prompt).map(Sample::expected)
-                .mapToInt(expected -> text.tokenizer().encode(expected).length).max().orElse(0);
+                .mapToInt(text.tokenizer().longTexts()::count).max().orElse(0);
         return new RowLengths(sample.training(text.mixture().map(Mixture::size).orElse(all.size())),
                 sample.heldOut(text.evaluation().size()),
                 ids.stream().mapToInt(row -> row.length).average().orElse(1), shared(ids), 0,

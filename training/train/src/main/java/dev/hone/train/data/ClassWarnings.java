@@ -28,7 +28,8 @@ public final class ClassWarnings {
         if (unknown.isEmpty() || unknown.equals(tokenizer.vocabulary().eos())) { return Optional.empty(); }
         record Count(Sample row, long unknown, long all) {}
         List<Count> counts = RowList.spaced(rows, TOKENIZED_ROWS).stream().map(row -> {
-            int[] ids = tokenizer.encode(row.prompt().text() + "\n" + ClassColumns.text(row));
+            int[] ids = tokenizer
+                    .encode(tokenizer.longTexts().start(row.prompt().text() + "\n" + ClassColumns.text(row), 1));
             return new Count(row, IntStream.of(ids).filter(id -> id == unknown.getAsInt()).count(), ids.length);
         }).toList();
         double share = counts.stream().mapToDouble(Count::unknown).sum()

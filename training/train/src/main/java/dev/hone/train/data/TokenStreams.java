@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.decision.LongTexts;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
@@ -91,6 +92,10 @@ final class TokenStreams {
         for (int from = 0; from < text.length();) {
             int line = text.length() - from > PIECE ? text.indexOf('\n', from + PIECE) : -1;
             int end = line < 0 ? text.length() : line;
+            if (end - from > LongTexts.MOST) { // a text without line breaks, such as text8
+                int blank = text.lastIndexOf(' ', from + PIECE);
+                end = blank > from ? blank : text.offsetByCodePoints(from, PIECE);
+            }
             IntStream.of(tokenizer.encode(text.substring(from, end))).forEach(all);
             from = end;
         }

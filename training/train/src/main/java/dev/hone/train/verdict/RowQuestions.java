@@ -90,7 +90,7 @@ final class RowQuestions {
 
     /** A template writes calls with marks and blanks. */
     private int tokens(ReplyParts answer) {
-        int tokens = writer.text().tokenizer().encode(answer.reasoning() + AnswerMatch.shown(answer)).length;
+        int tokens = writer.text().tokenizer().longTexts().count(answer.reasoning() + AnswerMatch.shown(answer));
         return answer.calls().isEmpty() && answer.reasoning().isEmpty() ? tokens : 3 * tokens / 2 + 16;
     }
 
@@ -246,7 +246,7 @@ final class RowQuestions {
             List<Turn> turns = Turn.of(row, replies.format(), false);
             if (examples.size() == EXAMPLES) { break; }
             if (turns.isEmpty() || turns.getFirst().answer().isEmpty()) { continue; }
-            int tokens = writer.text().tokenizer().encode(turns.getFirst().question()).length
+            int tokens = writer.text().tokenizer().longTexts().count(turns.getFirst().question())
                     + tokens(turns.getFirst().answer().get()) + 12;
             if (tokens <= left && examples.putIfAbsent(row.answers().getFirst(), row) == null) { left -= tokens; }
         }

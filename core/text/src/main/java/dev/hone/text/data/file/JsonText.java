@@ -1,8 +1,10 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.io.JsonLimits;
 import dev.hone.config.io.TryParse;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -21,6 +23,7 @@ public final class JsonText {
 
     /** The error that Jackson found, with its column if known. */
     static String problem(JacksonException e) {
+        if (e instanceof StreamConstraintsException) { return "JSON with " + JsonLimits.describe(e); }
         String column = e.getLocation() == null || e.getLocation().getColumnNr() < 1
                 ? ""
                 : " at column " + e.getLocation().getColumnNr();

@@ -1,0 +1,47 @@
+package dev.hone.text.encode;
+
+import module java.base;
+import dev.hone.decision.LongTexts;
+import dev.hone.text.Image;
+import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+
+/** Measures and shortens very long samples before a chat template renders them. */
+final class LongSamples {
+    private LongSamples() {}
+
+    /** The characters of the prompt with its longest answer. */
+    static long characters(Sample sample) {
+        return characters(sample.prompt())
+                + sample.answers().stream().mapToLong(LongSamples::characters).max().orElse(0);
+    }
+
+    private static long characters(Passage passage) { return texts(passage).mapToLong(String::length).sum(); }
+
+    static String text(Sample sample) {
+        return Stream.concat(Stream.of(sample.prompt()), sample.answers().stream()).flatMap(LongSamples::texts)
+                .collect(Collectors.joining());
+    }
+
+    private static Stream<String> texts(Passage passage) {
+        return passage instanceof Passage.Plain(String text)
+                ? Stream.of(text)
+                : passage.messages().stream().map(Message::content);
+    }
+
+    /** Removes the middle of turns that no truncation can keep, because templates limit their output. */
+    static Sample renderable(Sample sample, int window) {
+        if (characters(sample) <= LongTexts.MOST) { return sample; }
+        return ScorerParts.map(sample, passage -> passage instanceof Passage.Dialogue dialogue
+                ? dialogue.with(dialogue.messages().stream().map(turn -> ends(turn, LongTexts.limit(window))).toList())
+                : passage);
+    }
+
+    private static Message ends(Message turn, int kept) {
+        String text = turn.content();
+        return text.length() <= 2 * kept || Image.occursIn(text)
+                ? turn
+                : ScorerAnswers.withText(turn, text.substring(0, kept) + text.substring(text.length() - kept));
+    }
+}
