@@ -108,6 +108,9 @@ final class Nccl {
         // By default libtorch ends the process if another rank is lost; ProcessGroup reports it instead.
         CLibrary.setDefault("TORCH_NCCL_ASYNC_ERROR_HANDLING", "0");
         CLibrary.setDefault("TORCH_NCCL_ENABLE_MONITORING", "0");
+        if (rank.isOnOneHost() && group.address().isLoopbackAddress()) {
+            CLibrary.setDefault("NCCL_SOCKET_IFNAME", "lo");
+        }
         Store store = group.store("nccl", rank);
         try (Milliseconds longest = new Milliseconds(patience.toMillis());
                 ProcessGroupNCCL.Options options = new ProcessGroupNCCL.Options()) {

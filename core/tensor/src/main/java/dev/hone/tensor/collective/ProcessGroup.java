@@ -130,7 +130,8 @@ public final class ProcessGroup implements Collective {
     }
 
     /** @param silence time without a heartbeat after which a rank counts as lost */
-    static ProcessGroup join(Rank rank, Duration arrival, Duration silence, int contextSize) {
+    static ProcessGroup join(Rank given, Duration arrival, Duration silence, int contextSize) {
+        Rank rank = given.meetingLocally();
         patience(); // reports a wrong value before the ranks meet
         Engine.start();
         Loader.load(torch_gloo.class);
@@ -177,7 +178,7 @@ public final class ProcessGroup implements Collective {
     /** Opens another store for some of the ranks; its address is in the common store. */
     TCPStore store(String key, Rank among) {
         if (among.rank() == 0) {
-            TCPStore server = Rendezvous.server(address.getHostAddress(), 0, among.size(), arrival);
+            TCPStore server = Rendezvous.server(address, 0, among.size(), arrival);
             publish(key, (address.getHostAddress() + " " + server.getPort()).getBytes(StandardCharsets.US_ASCII));
             return server;
         }
@@ -214,6 +215,7 @@ public final class ProcessGroup implements Collective {
                                 .min(Comparator.comparing(Inet6Address.class::isInstance)))
                         .orElseThrow(() -> new IOException(INTERFACE + " names " + named + ", which this host lacks"));
             }
+            if (rank.isOnOneHost() && !master.isLoopbackAddress()) { return InetAddress.getLoopbackAddress(); }
             socket.connect(master, rank.masterPort()); // sends nothing
             return socket.getLocalAddress();
         } catch (IOException e) {

@@ -40,6 +40,18 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
         return new Rank(rank, size, rank, size, "127.0.0.1", port, false);
     }
 
+    /** Whether all ranks run on this host. Only those can reach a master at a loopback address. */
+    boolean isOnOneHost() { return localSize == size || hasLoopbackMaster(); }
+
+    private boolean hasLoopbackMaster() { return masterAddress.matches("(?i)localhost|127(\\.\\d+){3}|\\[?::1]?"); }
+
+    /** Ranks of one host meet on its loopback address. A launcher's store stays where it is. */
+    Rank meetingLocally() {
+        return isOnOneHost() && !hosted && !hasLoopbackMaster()
+                ? new Rank(rank, size, localRank, localSize, "127.0.0.1", masterPort, false)
+                : this;
+    }
+
     /** This rank's number within a subset of the ranks. */
     Rank among(List<Integer> ranks) {
         return new Rank(ranks.indexOf(rank), ranks.size(), localRank, Math.min(localSize, ranks.size()), masterAddress,

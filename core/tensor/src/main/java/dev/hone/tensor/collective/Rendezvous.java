@@ -5,6 +5,7 @@ import dev.hone.config.io.Log;
 import org.bytedeco.javacpp.SizeTPointer;
 import org.bytedeco.javacpp.chrono.Milliseconds;
 import org.bytedeco.pytorch.ByteVector;
+import org.bytedeco.pytorch.IntOptional;
 import org.bytedeco.pytorch.StringVector;
 import org.bytedeco.pytorch.TCPStore;
 import org.bytedeco.pytorch.TCPStoreOptions;
@@ -23,7 +24,7 @@ final class Rendezvous {
     private static final Duration BETWEEN = Duration.ofMillis(100);
 
     private final Rank rank;
-    private final String address;
+    private final InetAddress address;
     private final long end;
 
     /**
@@ -34,7 +35,7 @@ final class Rendezvous {
      */
     private record Place(String host, int port, String id) {}
 
-    Rendezvous(Rank rank, String address, Duration arrival) {
+    Rendezvous(Rank rank, InetAddress address, Duration arrival) {
         this.rank = rank;
         this.address = address;
         this.end = System.nanoTime() + arrival.toNanos();
@@ -47,19 +48,20 @@ final class Rendezvous {
      * @param arrival how long to wait for the other ranks
      */
     static TCPStore open(Rank rank, InetAddress address, Duration arrival) {
-        Rendezvous here = new Rendezvous(rank, address.getHostAddress(), arrival);
+        Rendezvous here = new Rendezvous(rank, address, arrival);
         TCPStore store = rank.rank() == 0 ? here.create() : here.join();
         here.awaitAll(store);
         return store;
     }
 
     /**
-     * Opens a store on this host.
+     * Opens a store that listens only on one address of this host.
      *
      * @param port 0 = any free port
      */
-    static TCPStore server(String host, int port, int ranks, Duration patience) {
-        return store(host, port, ranks, true, patience.toMillis());
+    static TCPStore server(InetAddress address, int port, int ranks, Duration patience) {
+        BoundSocket socket = BoundSocket.listen(address, port);
+        return store(address.getHostAddress(), socket.port(), ranks, true, Optional.of(socket), patience.toMillis());
     }
 
     /** Connects to the store of another rank and retries until it listens. */
@@ -72,12 +74,17 @@ final class Rendezvous {
         }
     }
 
-    private static TCPStore store(String host, int port, int ranks, boolean server, long milliseconds) {
+    /** @param socket of a server; without one, it listens on all addresses */
+    private static TCPStore store(String host, int port, int ranks, boolean server, Optional<BoundSocket> socket,
+            long milliseconds) {
         try (TCPStoreOptions options = new TCPStoreOptions();
+                IntOptional descriptor = socket.map(each -> new IntOptional(each.descriptor()))
+                        .orElseGet(IntOptional::new);
                 SizeTPointer size = new SizeTPointer(1);
                 Milliseconds patience = new Milliseconds(milliseconds)) {
             size.put(ranks);
-            options.port((short) port).isServer(server).numWorkers(size).waitWorkers(false).timeout(patience);
+            options.port((short) port).isServer(server).numWorkers(size).waitWorkers(false).timeout(patience)
+                    .masterListenFd(descriptor);
             return new TCPStore(host, options);
         }
     }
@@ -93,7 +100,7 @@ final class Rendezvous {
             return Optional.empty();
         }
         try (Milliseconds patience = new Milliseconds(Math.max(ATTEMPT, left))) {
-            TCPStore store = store(host, port, ranks, false, ATTEMPT);
+            TCPStore store = store(host, port, ranks, false, Optional.empty(), ATTEMPT);
             store.setTimeout(patience);
             return Optional.of(store);
         } catch (RuntimeException endedMeanwhile) {
@@ -122,17 +129,38 @@ final class Rendezvous {
     }
 
     private TCPStore create() {
-        TCPStore store = server(rank.hosted() ? address : rank.masterAddress(), rank.hosted() ? 0 : rank.masterPort(),
-                rank.size(), Duration.ofMillis(Math.max(1, left(end))));
+        Duration patience = Duration.ofMillis(Math.max(1, left(end)));
+        TCPStore store = listening(rank, rank.hosted() ? address : resolve(rank.masterAddress(), patience))
+                .map(own -> server(own, rank.hosted() ? 0 : rank.masterPort(), rank.size(), patience))
+                .orElseGet(() -> store(rank.hosted() ? address.getHostAddress() : rank.masterAddress(),
+                        rank.hosted() ? 0 : rank.masterPort(), rank.size(), true, Optional.empty(),
+                        patience.toMillis()));
         store.add(JOINED + 0, 1);
         if (rank.hosted()) {
             String id = UUID.randomUUID().toString();
             set(store, ID, id);
             try (TCPStore agent = agent()) {
-                set(agent, PLACE, address + " " + (store.getPort() & 0xFFFF) + " " + id);
+                set(agent, PLACE, address.getHostAddress() + " " + (store.getPort() & 0xFFFF) + " " + id);
             }
         }
         return store;
+    }
+
+    /**
+     * The address at which the other ranks reach the first rank's store.
+     *
+     * @return empty if only they know it: the master's address belongs to a gateway, or the host's name is a loopback
+     *         address only on the host itself
+     */
+    static Optional<InetAddress> listening(Rank rank, InetAddress master) {
+        try {
+            boolean own = master.isLoopbackAddress()
+                    ? rank.isOnOneHost()
+                    : NetworkInterface.getByInetAddress(master) != null;
+            return own ? Optional.of(master) : Optional.empty();
+        } catch (SocketException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private TCPStore agent() {
@@ -196,7 +224,8 @@ final class Rendezvous {
     private Place place(String text) {
         String[] words = text.split(" ");
         boolean local = words[0].startsWith("127.") || words[0].equals("0:0:0:0:0:0:0:1");
-        return new Place(local ? rank.masterAddress() : words[0], Integer.parseInt(words[1]), words[2]);
+        return new Place(local && !rank.isOnOneHost() ? rank.masterAddress() : words[0], Integer.parseInt(words[1]),
+                words[2]);
     }
 
     private void awaitAll(TCPStore store) {

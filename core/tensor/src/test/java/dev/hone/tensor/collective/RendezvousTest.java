@@ -8,6 +8,8 @@ import dev.hone.tensor.Engine;
 import org.bytedeco.pytorch.TCPStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +20,7 @@ class RendezvousTest {
 
     private static TCPStore agent() {
         Engine.start();
-        return Rendezvous.server("127.0.0.1", 0, 2, ARRIVAL);
+        return Rendezvous.server(InetAddress.getLoopbackAddress(), 0, 2, ARRIVAL);
     }
 
     private static Rank rank(int rank, TCPStore agent) {
@@ -75,7 +77,60 @@ class RendezvousTest {
             early = rank(1, old);
             connection = Rendezvous.client(early.masterAddress(), early.masterPort(), 2, ARRIVAL);
         }
-        assertThat(new Rendezvous(early, "127.0.0.1", ARRIVAL).enter(connection, id, () -> true)).isFalse();
+        assertThat(new Rendezvous(early, InetAddress.getLoopbackAddress(), ARRIVAL).enter(connection, id, () -> true))
+                .isFalse();
+    }
+
+    /** The master's name is not even resolved. The list of sockets has those of the stores and of Gloo. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void ranksOfOneHostListenOnlyOnItsLoopbackAddress() throws Exception {
+        Set<String> before = listeners();
+        int port = RankThreads.freePort();
+        List<Set<String>> seen = RankThreads.run(
+                IntStream.range(0, 2).mapToObj(rank -> new Rank(rank, 2, rank, 2, "first.invalid", port, false))
+                        .toList(),
+                2,
+                ranks -> {
+                    Set<String> now = listeners();
+                    ranks.sum(0);
+                    return now;
+                });
+        assertThat(seen.getFirst()).filteredOn(each -> !before.contains(each)).hasSizeGreaterThan(3)
+                .contains("0100007F:%04X".formatted(port)).allMatch(each -> each.contains("0100007F:"));
+    }
+
+    /** The addresses and ports on which this process listens, in hexadecimal digits. */
+    private static Set<String> listeners() throws IOException {
+        Set<String> own = new HashSet<>();
+        for (File descriptor : new File("/proc/self/fd").listFiles()) {
+            try {
+                own.add(Files.readSymbolicLink(descriptor.toPath()).toString());
+            } catch (NoSuchFileException closed) {
+                // such as the one that has listed the folder
+            }
+        }
+        List<String> sockets = new ArrayList<>(Files.readAllLines(Path.of("/proc/net/tcp")));
+        if (Files.exists(Path.of("/proc/net/tcp6"))) { sockets.addAll(Files.readAllLines(Path.of("/proc/net/tcp6"))); }
+        return sockets.stream().map(line -> line.strip().split(" +"))
+                .filter(words -> words[3].equals("0A") && own.contains("socket:[" + words[9] + "]"))
+                .map(words -> words[1])
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void aStoreOfSeveralHostsListensEverywhereOnlyIfItsAddressIsUnknown() {
+        InetAddress local = InetAddress.ofLiteral("127.0.1.1");
+        assertThat(Rendezvous.listening(new Rank(0, 2, 0, 1, "127.0.1.1", 1, false), local)).contains(local);
+        assertThat(Rendezvous.listening(new Rank(0, 2, 0, 1, "node1", 1, false), local)).isEmpty();
+    }
+
+    @Test
+    void aPortInUseIsNamed() {
+        try (TCPStore other = agent()) {
+            assertThatThrownBy(() -> ProcessGroup.join(Rank.local(0, 2, other.getPort() & 0xFFFF), ARRIVAL, 1))
+                    .hasMessageContaining("of 127.0.0.1 is in use");
+        }
     }
 
     @Test
