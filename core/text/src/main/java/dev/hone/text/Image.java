@@ -1,6 +1,7 @@
 package dev.hone.text;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.DiskMap;
 import dev.hone.config.io.Http;
 import dev.hone.config.io.Sha256;
@@ -85,11 +86,22 @@ public final class Image {
     /** An image from a data URL, a {@code file:} URL or a web address, which is downloaded now. */
     public static Image ofUrl(String url) {
         if (isDataUrl(url)) { return opening("", () -> LASTING.add(decoded(url), Optional.empty())); }
+        return ofUrl(url, Http::new);
+    }
+
+    /** An image from a web address that a stranger has chosen. It must not lead to this machine or a private network. */
+    @Internal
+    public static Image ofPublicUrl(String url) {
+        if (!url.matches("(?is)https?://.*")) { throw new DataException("the image " + url + " has no web address"); }
+        return ofUrl(url, Http::publicOnly);
+    }
+
+    private static Image ofUrl(String url, Supplier<Http> client) {
         try {
             URI address = URI.create(url.replace(" ", "%20"));
             return "file".equals(address.getScheme())
                     ? of(Path.of(address))
-                    : opening(" " + url, () -> LASTING.add(download(address), Optional.empty()));
+                    : opening(" " + url, () -> LASTING.add(download(address, client), Optional.empty()));
         } catch (IllegalArgumentException malformed) {
             throw new DataException("the image " + url + " has no valid address: " + malformed.getMessage(), malformed);
         }
@@ -147,13 +159,15 @@ public final class Image {
         }
     }
 
-    private static byte[] download(URI address) {
-        try (Http client = new Http()) {
+    private static byte[] download(URI address, Supplier<Http> clients) {
+        try (Http client = clients.get()) {
             HttpResponse<byte[]> response = client.read(HttpRequest.newBuilder(address).build(),
                     Http.Redirects.ANY_HOST,
                     MOST_BYTES, DOWNLOAD);
             if (response.statusCode() == 200) { return response.body(); }
             throw new DataException("its server answers with status " + response.statusCode());
+        } catch (Http.PrivateHostException e) {
+            throw new DataException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new DataException("the download failed (" + e + ")", e);
         } catch (InterruptedException e) {

@@ -24,6 +24,8 @@ public final class Http implements AutoCloseable {
     private final Proxies proxies;
     private final Authorities authorities;
     private final Function<URI, Optional<String>> authorization;
+    /** The addresses that requests may reach; empty for all. */
+    private final Optional<Predicate<InetAddress>> allowed;
 
     /** The redirects to follow. Any other redirect is returned as the response. */
     public enum Redirects {
@@ -75,6 +77,11 @@ public final class Http implements AutoCloseable {
         }
     }
 
+    /** A host is not allowed for {@link #publicOnly}. */
+    public static final class PrivateHostException extends IOException {
+        private PrivateHostException(String host) { super(host + " is not a public host"); }
+    }
+
     private interface Exchange<T> {
         HttpResponse<T> send(HttpRequest request) throws IOException, InterruptedException;
     }
@@ -89,7 +96,20 @@ public final class Http implements AutoCloseable {
 
     Http(Function<URI, Optional<String>> authorization, Proxies proxies) { this(authorization, proxies, AUTHORITIES); }
 
+    /** A client for addresses from strangers. It reaches neither this machine nor private networks, also by redirects. */
+    public static Http publicOnly() { return only(PublicAddresses::isOfOthers, new Proxies(System.getenv())); }
+
+    static Http only(Predicate<InetAddress> allowed, Proxies proxies) {
+        return new Http(_ -> Optional.empty(), proxies, AUTHORITIES, Optional.of(allowed));
+    }
+
     Http(Function<URI, Optional<String>> authorization, Proxies proxies, Authorities authorities) {
+        this(authorization, proxies, authorities, Optional.empty());
+    }
+
+    private Http(Function<URI, Optional<String>> authorization, Proxies proxies, Authorities authorities,
+            Optional<Predicate<InetAddress>> allowed) {
+        this.allowed = allowed;
         this.authorities = authorities;
         this.authorization = authorization;
         this.proxies = proxies;
@@ -144,7 +164,9 @@ public final class Http implements AutoCloseable {
             authorization.apply(at).ifPresent(header -> next.setHeader("Authorization", header));
             HttpResponse<T> response;
             try {
+                requireAllowed(at);
                 response = throughProxy(next, at, exchange);
+                requireAllowed(at); // Java's entry for the name may have expired just before the connection
             } catch (IOException failure) {
                 throw explained(failure, at);
             }
@@ -162,6 +184,18 @@ public final class Http implements AutoCloseable {
             if (hops == redirects.most) { throw new RedirectException(response, "more than " + hops + " times"); }
             at = to.get();
         }
+    }
+
+    private void requireAllowed(URI address) throws IOException {
+        if (allowed.isEmpty()) { return; }
+        String host = address.getHost();
+        try {
+            if (Stream.of(InetAddress.getAllByName(host)).allMatch(allowed.get())) { return; }
+        } catch (UnknownHostException unknown) {
+            if (proxies.select(address).getFirst().address() == null) { throw unknown; }
+            if (PublicAddresses.isPublicName(host)) { return; } // only the proxy can resolve it
+        }
+        throw new PrivateHostException(host);
     }
 
     /** Gives a refused certificate its remedy. */

@@ -106,7 +106,7 @@ final class Proxies extends ProxySelector {
                 .orElseGet(() -> host.equals(domain) || host.endsWith("." + domain));
     }
 
-    private static boolean inNetwork(String entry, InetAddress address) {
+    static boolean inNetwork(String entry, InetAddress address) {
         String[] parts = entry.split("/(?=\\d{1,3}$)", 2);
         byte[] bytes = address.getAddress();
         int hostBits = parts.length == 1 ? 0 : 8 * bytes.length - Integer.parseInt(parts[1]);

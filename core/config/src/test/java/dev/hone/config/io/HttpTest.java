@@ -9,6 +9,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,8 +18,10 @@ class HttpTest {
     private final List<HttpServer> servers = new ArrayList<>();
 
     /** {@code /STATUS?LOCATION} redirects. Each response has the credentials of its request as the body. */
-    private String server() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private String server() throws IOException { return server("127.0.0.1"); }
+
+    private String server(String host) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(host, 0), 0);
         server.createContext("/", exchange -> {
             URI address = exchange.getRequestURI();
             exchange.getResponseHeaders().add("Location",
@@ -29,7 +33,7 @@ class HttpTest {
         });
         server.start();
         servers.add(server);
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+        return "http://" + host + ":" + server.getAddress().getPort() + "/";
     }
 
     @AfterEach
@@ -51,6 +55,27 @@ class HttpTest {
             "ANY_HOST, 302?OTHER200, 200 null"})
     void credentialsStayWithTheirHost(Http.Redirects redirects, String path, String expected) throws Exception {
         assertThat(get(path.replace("OTHER", server()), redirects, 100)).isEqualTo(expected);
+    }
+
+    /** Only Linux has a second loopback address. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRedirectReachesNoHostThatIsNotAllowed() throws Exception {
+        String allowed = server("127.0.0.1");
+        String closed = server("127.0.0.2");
+        AtomicInteger requests = new AtomicInteger();
+        servers.getLast().createContext("/private", exchange -> {
+            requests.incrementAndGet();
+            exchange.close();
+        });
+        try (Http http = Http.only(InetAddress.ofLiteral("127.0.0.1")::equals, new Proxies(Map.of()))) {
+            Function<String, Callable<Integer>> get = target -> () -> http.read(
+                    HttpRequest.newBuilder(URI.create(allowed + "302?" + target)).build(), Http.Redirects.ANY_HOST, 100,
+                    Duration.ofMinutes(1)).statusCode();
+            assertThat(get.apply("/200").call()).isEqualTo(200);
+            assertThatThrownBy(get.apply(closed + "private")::call).hasMessage("127.0.0.2 is not a public host");
+        }
+        assertThat(requests).hasValue(0);
     }
 
     private static HttpResponse<Void> through(String proxy, String address) throws Exception {

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
+import dev.hone.text.data.file.HubFiles;
 import dev.hone.text.data.file.ImageFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
@@ -27,6 +28,7 @@ final class ImageColumns {
 
     private final ImageOptions options;
     private final ImageFiles files;
+    private final Map<Path, Optional<Path>> repositories = new HashMap<>();
     /** The columns of the current file that have a usual name, and those whose values are images. */
     private final Set<String> usual = new LinkedHashSet<>();
     private final SequencedSet<String> detected = new LinkedHashSet<>();
@@ -41,7 +43,20 @@ final class ImageColumns {
 
     ImageOptions options() { return options; }
 
-    Path file(String name, Row row) { return files.find(name, row.origin().file()); }
+    /** The hub's repository that a row comes from, unless the user trusts all rows. */
+    Optional<Path> stranger(Row row) {
+        return options.sources() == ImageOptions.Sources.TRUSTED
+                ? Optional.empty()
+                : repositories.computeIfAbsent(row.origin().file(), HubFiles::repository);
+    }
+
+    /** @return empty if the row must not open this file */
+    Optional<Path> file(String name, Row row) {
+        Optional<Path> repository = stranger(row);
+        return repository.isEmpty()
+                ? Optional.of(files.find(name, row.origin().file()))
+                : files.findInside(name, row.origin().file(), repository.get());
+    }
 
     /** Begins a file with its first rows. */
     void begin(List<Row> rows, Schema schema) {
@@ -158,8 +173,8 @@ final class ImageColumns {
     boolean isImage(JsonNode cell, Row row) {
         String text = text(source(cell));
         try {
-            return isEmbedded(cell) || options.sources() == ImageOptions.Sources.ANY && FILE.matcher(text).matches()
-                    && !WEB.matcher(text).matches() && Files.exists(file(text, row));
+            return isEmbedded(cell) || options.sources().opensFiles() && FILE.matcher(text).matches()
+                    && !WEB.matcher(text).matches() && file(text, row).filter(Files::exists).isPresent();
         } catch (InvalidPathException prose) {
             return false;
         }

@@ -37,11 +37,15 @@ public record ImageOptions(Sources sources, Optional<Path> folder, String marker
 
     /** The places from which rows may take images. */
     public enum Sources {
-        /** Files, web addresses, and bytes in the rows. */
+        /** Files, web addresses, and bytes in the rows. Rows from the hub get only their own files and public hosts. */
         ANY,
         /** Only bytes and data URLs in the rows. This is safe for files from others. */
         EMBEDDED,
         /** Columns with images are not used, and a message with an image is an error. */
-        NONE
+        NONE,
+        /** Like {@link #ANY}, without the limits for rows from the hub. */
+        TRUSTED;
+
+        boolean opensFiles() { return this == ANY || this == TRUSTED; }
     }
 }

@@ -21,6 +21,8 @@ import tools.jackson.databind.node.StringNode;
 public final class RowImages {
     private static final String MARKER = "<image>";
     private static final Set<String> PARTS = Set.of("image", "image_url", "input_image");
+    private static final String STRANGER = ". Rows from the hub open only their own files, those in image_folder, and"
+            + " public hosts. If you trust the rows, set image_sources to trusted, or read a copy of their file";
     /** LLaVA's files separate a marker from the text by a line break, which belongs to the chat template. */
     private static final Pattern AT_EDGE = Pattern.compile("\\A(<image>)\\n|\\n(<image>)\\z");
 
@@ -185,13 +187,24 @@ public final class RowImages {
             throw new DataException("found " + Row.describe(cell) + ", expected a data URL (data:image/png;base64,…):"
                     + " this run opens no paths and no web addresses (image_sources: embedded)");
         }
-        if (ImageColumns.WEB.matcher(text).matches()) { return Image.ofUrl(text); }
-        Path file = columns.file(cell.stringValue(), row);
+        if (ImageColumns.WEB.matcher(text).matches()) {
+            return columns.stranger(row).isEmpty() ? Image.ofUrl(text) : ofPublicUrl(text);
+        }
+        Path file = columns.file(cell.stringValue(), row).orElseThrow(() -> new DataException("the image " + text
+                + " is outside the data set and image_folder" + STRANGER));
         if (!Files.exists(file)) {
             throw new DataException("the image " + file + " does not exist: correct the path, or name the folder of"
                     + " the images with image_folder");
         }
         return Image.of(file);
+    }
+
+    private static Image ofPublicUrl(String url) {
+        try {
+            return Image.ofPublicUrl(url);
+        } catch (DataException problem) {
+            throw new DataException(problem.getMessage() + STRANGER, problem);
+        }
     }
 
     /** The bytes inside the messages of a Parquet file arrive as text, with {@code \x89} for the byte 137. */

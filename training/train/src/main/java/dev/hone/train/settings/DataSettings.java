@@ -84,7 +84,8 @@ public record DataSettings(
                 + " the data file.")
         Optional<Path> imageFolder,
         @Setting(value = "any", doc = "Images that rows may have, for a model that sees: any = files, web addresses and"
-                + " embedded data; embedded = only data in the rows; none = columns with images are not used.")
+                + " embedded data, but rows from the hub get only their own files and public hosts; trusted = without this"
+                + " limit; embedded = only data in the rows; none = columns with images are not used.")
         ImageOptions.Sources imageSources,
         @Setting(doc = "Other values for the model's image processor, such as do_image_splitting=false or"
                 + " max_pixels=200704. They are saved with the model.")

@@ -16,8 +16,30 @@ public final class ImageFiles {
      * case or the form of accents. If there is none, the result does not exist.
      */
     public Path find(String name, Path dataFile) {
-        List<Path> starts = folder.map(List::of).orElseGet(() -> List.of(dataFile.resolveSibling(""), Path.of("")));
-        String plain = name.strip().replaceFirst("^\"(.*)\"$", "$1").replace('\\', '/');
+        return find(name, folder.map(List::of).orElseGet(() -> List.of(dataFile.resolveSibling(""), Path.of(""))));
+    }
+
+    /**
+     * Like {@link #find(String, Path)}, for a stranger's row.
+     *
+     * @return empty if the name or a link leads out of the repository, or out of the folder of the images
+     */
+    public Optional<Path> findInside(String name, Path dataFile, Path repository) {
+        Path start = folder.orElseGet(() -> dataFile.resolveSibling("")).toAbsolutePath();
+        Path root = folder.isEmpty() ? repository : HubFiles.repository(start).orElse(start).normalize();
+        // On Windows, even a test for existence can connect to the host in a path.
+        Path named = start.resolve(plain(name)).normalize();
+        if (!named.startsWith(root) && !named.startsWith(start.normalize())) { return Optional.empty(); }
+        return Optional.of(find(name, List.of(start)))
+                .filter(file -> !Files.exists(file) || HubFiles.real(file).startsWith(HubFiles.real(root)));
+    }
+
+    private static String plain(String name) {
+        return name.strip().replaceFirst("^\"(.*)\"$", "$1").replace('\\', '/');
+    }
+
+    private Path find(String name, List<Path> starts) {
+        String plain = plain(name);
         String exact = File.separatorChar == '/' ? name : plain; // Windows refuses quotes and a final blank
         return starts.stream().map(start -> start.resolve(exact)).filter(Files::exists).findFirst()
                 .or(() -> starts.stream().flatMap(start -> similar(start.resolve(plain).toAbsolutePath()).stream())
