@@ -2,6 +2,7 @@ package dev.hone.runtime;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.rollout.chat.LocalModel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ public final class ModelSplit<T> {
 
     /**
      * The side of a caller. A key gets the same side in every process, and a higher share only moves keys to the candidate.
-     * Another candidate gets other callers.
+     * Another candidate gets other callers. A {@link LocalModel} shares no cached prompts between keys.
      *
      * @param key such as the id of a user or a session; if it is null or blank, the side is drawn at random
      */
@@ -71,7 +72,14 @@ public final class ModelSplit<T> {
         if (key == null || key.isBlank()) { return choose(); }
         String hash = ModelVersion.hash(sides.getLast().version + "\n" + key, DIGITS);
         Side<T> side = at(HexFormat.fromHexDigitsToLong(hash) / RANGE);
-        return new Side<>(side.model, side.version.forCaller(key));
+        return new Side<>(ofCaller(side.model, key), side.version.forCaller(key));
+    }
+
+    @SuppressWarnings("unchecked") // the result has the same class
+    private static <T> T ofCaller(T model, String key) {
+        return model instanceof LocalModel local && local.getClass() == LocalModel.class
+                ? (T) local.withCacheSalt(key)
+                : model;
     }
 
     private Side<T> at(double draw) { return draw < share ? sides.getLast() : sides.getFirst(); }

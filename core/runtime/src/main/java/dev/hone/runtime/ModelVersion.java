@@ -13,7 +13,6 @@ import dev.hone.text.annotation.RecordedReply;
  */
 public final class ModelVersion {
     private static final int DIGEST_DIGITS = 12;
-    private static final int CALLER_DIGITS = 16;
     /** Weights, configuration, tokenizer and chat template. */
     private static final Pattern FILES = Pattern.compile("[^.].*\\.(safetensors|bin|pth?|json|jinja|txt|model)");
 
@@ -96,14 +95,17 @@ public final class ModelVersion {
 
     /** The records get a hash of the key, because the ratings of one caller are not independent. */
     ModelVersion forCaller(String key) {
-        return with(version(), location(), source.candidate(), hash(name + "\n" + key, CALLER_DIGITS));
+        return with(version(), location(), source.candidate(), name + "\n" + key);
     }
 
     private ModelVersion with(String version, String location, boolean candidate, String caller) {
         return new ModelVersion(name, new RecordedReply.Source(version, location, source.digest(), candidate, caller));
     }
 
-    RecordedReply.Source source() { return source; }
+    /** The source for a record, in which a hash replaces the caller's key. */
+    RecordedReply.Source source(CallerSecret secret) {
+        return with(version(), location(), source.candidate(), secret.hash(source.caller())).source;
+    }
 
     @Override public String toString() { return name + " " + version(); }
 }

@@ -5,6 +5,7 @@ import dev.hone.config.Internal;
 import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.PrivateFolders;
 import dev.hone.rollout.constraint.AnswerType;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
@@ -41,6 +42,7 @@ public final class Recorder implements AutoCloseable {
 
     private final Path folder;
     private final Redactor redactor;
+    private final CallerSecret callers;
     private final ReplyIds ids;
     private final SyncedLog records;
     private final SyncedLog judgements;
@@ -61,9 +63,11 @@ public final class Recorder implements AutoCloseable {
         void corrected(ModelVersion model);
     }
 
-    private Recorder(Path folder, Redactor redactor, ReplyIds ids, SyncedLog records, SyncedLog judgements) {
+    private Recorder(Path folder, Redactor redactor, CallerSecret callers, ReplyIds ids, SyncedLog records,
+            SyncedLog judgements) {
         this.folder = folder;
         this.redactor = redactor;
+        this.callers = callers;
         this.ids = ids;
         this.records = records;
         this.judgements = judgements;
@@ -73,7 +77,7 @@ public final class Recorder implements AutoCloseable {
     public static Recorder open(Path folder) { return open(folder, UnaryOperator.identity()); }
 
     /**
-     * Opens a new folder, or continues that of an earlier recorder.
+     * Opens a new folder, or continues that of an earlier recorder. Other accounts cannot open the folder.
      *
      * @param redactor removes private text before it is written. It gets each message, argument of a tool call, reply
      *         and correction, but no names of classes. Several threads can call it at once.
@@ -86,13 +90,15 @@ public final class Recorder implements AutoCloseable {
         AnnotationFolder files = new AnnotationFolder(folder);
         ReplyIds ids = new ReplyIds();
         try {
-            files.markRecorded();
+            files.markRecorded(); // refuses a folder with other content, whose rights then stay
+            PrivateFolders.create(folder);
             SyncedLog records = SyncedLog.open(files.records(), KEY,
                     row -> ids.add(row.path("id").asString(""), row.path(AnnotationFolder.CLASS).asBoolean(false),
                             row.path("model").asString(""), RecordedReply.version(row)),
                     Log.NOTICES);
             try {
-                return new Recorder(folder, new Redactor(redactor), ids, records,
+                return new Recorder(folder, new Redactor(redactor), CallerSecret.of(folder, System.getenv()), ids,
+                        records,
                         SyncedLog.open(files.judgements(), KEY, Judgement::of, Log.NOTICES));
             } catch (RuntimeException refused) {
                 records.close();
@@ -200,7 +206,8 @@ public final class Recorder implements AutoCloseable {
             if (item.prompt().stream().anyMatch(turn -> Image.occursIn(turn.content()))) { return; }
             List<String> version = List.of(model.name(), model.version());
             synchronized (serving) { // two threads can bring the same id
-                Map<String, Object> row = new RecordedReply(item, model.source(), Instant.now(), kind != Kind.REPLY,
+                Map<String, Object> row = new RecordedReply(item, model.source(callers), Instant.now(),
+                        kind != Kind.REPLY,
                         !item.answers().contains(answer), kind == Kind.DECLINED, !serving.contains(version)).json();
                 id.set(unused(id.get()));
                 row.put("id", id.get());

@@ -103,6 +103,15 @@ final class Conversion {
         return ordered;
     }
 
+    /** The latest attribute {@link HoneChatModel#CALLER}, or else the latest name of a user; empty without both. */
+    static String caller(List<ChatMessage> messages) {
+        List<UserMessage> turns = messages.reversed().stream().filter(UserMessage.class::isInstance)
+                .map(UserMessage.class::cast).toList();
+        return Stream.concat(turns.stream().map(turn -> turn.attributes().get(HoneChatModel.CALLER)),
+                turns.stream().map(UserMessage::name)).filter(Objects::nonNull).findFirst().map(String::valueOf)
+                .orElse("");
+    }
+
     static Message message(ChatMessage message) {
         return switch (message) {
             case SystemMessage system -> Message.system(system.text());
@@ -160,7 +169,7 @@ final class Conversion {
                     "images are not supported by this model: choose one that sees (docs/vision.md)");
         }
         try {
-            return model.ask(request(request, model.adapters()));
+            return model.withCacheSalt(caller(request.messages())).ask(request(request, model.adapters()));
         } catch (QueueFullException full) {
             throw new RateLimitException(full);
         } catch (DataException | PromptTooLongException | IllegalArgumentException refused) {

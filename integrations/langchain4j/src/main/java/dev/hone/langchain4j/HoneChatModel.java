@@ -26,6 +26,12 @@ import dev.langchain4j.model.chat.response.ChatResponse;
  *     model
  */
 public record HoneChatModel(LocalModel model, ChatRequestParameters defaultRequestParameters) implements ChatModel {
+    /**
+     * The attribute of a user's message for the id of a user or a session. Different ids share no cached prompts. Without
+     * it, the message's name is the id.
+     */
+    public static final String CALLER = "hone.caller";
+
     public HoneChatModel(LocalModel model) { this(model, ChatRequestParameters.builder().build()); }
 
     @Override

@@ -12,6 +12,7 @@ import dev.langchain4j.agent.tool.ToolSpecification;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ChatMessage;
 import dev.langchain4j.data.message.ImageContent;
+import dev.langchain4j.data.message.TextContent;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.data.message.UserMessage;
 import dev.langchain4j.exception.InvalidRequestException;
@@ -56,6 +57,15 @@ class HoneChatModelTest {
 
     @AfterAll
     static void close() { model.close(); }
+
+    @Test
+    void theCallerIsAnAttributeOrTheUsersName() {
+        UserMessage marked = UserMessage.builder().name("Ada").addContent(TextContent.from("Hi"))
+                .attributes(Map.of(HoneChatModel.CALLER, 7)).build();
+        assertThat(Conversion.caller(List.of(marked, UserMessage.from("Bob", "Hi")))).isEqualTo("7");
+        assertThat(Conversion.caller(List.of(UserMessage.from("Bob", "Hi"), UserMessage.from("Hi")))).isEqualTo("Bob");
+        assertThat(Conversion.caller(List.of(UserMessage.from("Hi")))).isEmpty();
+    }
 
     /** What a service answers. */
     public record Judgement(boolean good, Colour colour) {}

@@ -34,8 +34,8 @@ import reactor.core.publisher.FluxSink;
  */
 public final class HoneChatModel implements ChatModel {
     /**
-     * The key in a message's metadata for the id of a user or a session. If the starter divides the requests between two
-     * versions, prompts with the same id get the same version.
+     * The key in a message's metadata for the id of a user or a session. Different ids share no cached prompts. If the
+     * starter divides the requests between two versions, prompts with the same id get the same version.
      */
     public static final String CALLER = "hone.caller";
     /** The name of this provider in observations and in the property {@code spring.ai.model.chat}. */
@@ -114,6 +114,13 @@ public final class HoneChatModel implements ChatModel {
         });
     }
 
+    /** The latest id under {@link #CALLER}; empty if the prompt has none. */
+    static String caller(Prompt prompt) {
+        return prompt.getInstructions().reversed().stream()
+                .flatMap(message -> Stream.ofNullable(message.getMetadata().get(CALLER))).findFirst()
+                .map(String::valueOf).orElse("");
+    }
+
     /** @param parts gets all but the last part of a streamed reply */
     private ChatResponse respond(Prompt first, @Nullable FluxSink<ChatResponse> parts, Disposable.Swap request) {
         ChatOptions options = Objects.requireNonNullElseGet(first.getOptions(), this::getOptions);
@@ -128,7 +135,8 @@ public final class HoneChatModel implements ChatModel {
         while (true) {
             Prompt asked = prompt;
             End end = observed(asked, id, parts, () -> {
-                Replies replies = model.ask(Conversion.request(asked, options, offered, settings));
+                Replies replies = model.withCacheSalt(caller(first))
+                        .ask(Conversion.request(asked, options, offered, settings));
                 request.update(replies::close);
                 return await(replies, parts, metadata(id).build());
             });

@@ -24,9 +24,7 @@ record SplitChatModel(ModelSplit<HoneChatModel> split, @Nullable Recorder record
     @Override public Flux<ChatResponse> stream(Prompt prompt) { return choose(prompt).stream(prompt); }
 
     private ChatModel choose(Prompt prompt) {
-        ModelSplit.Side<HoneChatModel> side = split.choose(prompt.getInstructions().reversed().stream()
-                .flatMap(message -> Stream.ofNullable(message.getMetadata().get(HoneChatModel.CALLER))).findFirst()
-                .map(String::valueOf).orElse(null));
+        ModelSplit.Side<HoneChatModel> side = split.choose(HoneChatModel.caller(prompt));
         return recorder == null ? side.model() : new RecordingChatModel(side.model(), recorder, side.version());
     }
 }

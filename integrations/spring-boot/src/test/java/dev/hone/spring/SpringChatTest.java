@@ -13,6 +13,8 @@ import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.runtime.ModelLoader;
+import dev.hone.runtime.ModelSplit;
+import dev.hone.runtime.ModelVersion;
 import dev.hone.text.Role;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +71,24 @@ class SpringChatTest {
         assertThat(response.getMetadata().getUsage().getCompletionTokens()).isEqualTo(5);
         assertThat(response.getMetadata().getUsage().getPromptTokens())
                 .isEqualTo(model.tokens(ChatRequest.of("Hi")).length);
+    }
+
+    /** Only an earlier answer gives drafts for the same answer. */
+    @Test
+    void callersShareNoDrafts() {
+        ReplyOptions random = SHORT.withMaxTokens(30).withTemperature(90).withSeed(3);
+        ChatClient client = ChatClient.create(chat(model, random));
+        ModelSplit<LocalModel> split = ModelSplit.of(model, ModelVersion.of("tiny", "1"));
+        for (Consumer<String> ask : List.<Consumer<String>>of(
+                caller -> client.prompt().user(user -> user.text("Hi").metadata(HoneChatModel.CALLER, caller)).call()
+                        .content(),
+                caller -> split.choose("split " + caller).model().answer(ChatRequest.of("Hi").with(random)))) {
+            long before = model.draftedTokens();
+            List.of("a", "b", "c").forEach(ask);
+            assertThat(model.draftedTokens()).isLessThan(before + 5);
+            for (int i = 0; i < 200 && model.draftedTokens() < before + 15; i++) { ask.accept("a"); }
+            assertThat(model.draftedTokens()).isGreaterThanOrEqualTo(before + 15);
+        }
     }
 
     @Test

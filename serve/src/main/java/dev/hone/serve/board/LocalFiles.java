@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.PrivateFolders;
 import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
@@ -115,7 +116,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
         String plain = name.replaceAll("^\\.|[^\\p{L}\\p{N}_.-]", "_");
         Path uploads = board.resolve("uploads");
         try {
-            Path partial = Files.createTempFile(Files.createDirectories(uploads), ".", ".partial");
+            PrivateFolders.create(Files.createDirectories(uploads));
+            Path partial = Files.createTempFile(uploads, ".", ".partial");
             try {
                 Files.copy(content, partial, StandardCopyOption.REPLACE_EXISTING);
                 Path file = uploads.resolve(plain);

@@ -2,6 +2,7 @@ package dev.hone.serve.files;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.PrivateFolders;
 import dev.hone.config.io.WholeFolder;
 import dev.hone.serve.ApiException;
 import tools.jackson.core.JacksonException;
@@ -30,7 +31,7 @@ public final class FileStore {
     public FileStore(Path folder, InstantSource clock, Consumer<String> warnings) {
         this.folder = folder;
         this.clock = clock;
-        AtomicFiles.createFolder(folder);
+        PrivateFolders.create(folder);
         WholeFolder.clearIncomplete(folder);
         for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {

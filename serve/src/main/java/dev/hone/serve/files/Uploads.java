@@ -2,6 +2,7 @@ package dev.hone.serve.files;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.PrivateFolders;
 import dev.hone.config.io.TryParse;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -25,7 +26,7 @@ public final class Uploads {
         this.folder = folder;
         this.files = files;
         this.clock = clock;
-        AtomicFiles.createFolder(folder);
+        PrivateFolders.create(folder);
         expire();
     }
 

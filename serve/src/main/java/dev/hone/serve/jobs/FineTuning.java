@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.PrivateFolders;
 import dev.hone.config.io.WholeFolder;
 import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderException;
@@ -63,7 +64,7 @@ public final class FineTuning implements AutoCloseable {
         this.files = files;
         this.clock = clock;
         this.log = log;
-        AtomicFiles.createFolder(folder);
+        PrivateFolders.create(folder);
         WholeFolder.clearIncomplete(folder);
         for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {

@@ -146,11 +146,11 @@ public final class ServedModels implements AutoCloseable {
     }
 
     /**
-     * A model with the {@code cache_salt} and the {@code best_of} of a request. A server with a reward model removes
+     * A model with the cache of a request's user, and with its {@code best_of}. A server with a reward model removes
      * {@code best_of} from the request, because the routes refuse fields that nobody has applied.
      */
     Served configured(Served served, Fields body) {
-        LocalModel model = body.text("cache_salt").map(served.model::withCacheSalt).orElse(served.model);
+        LocalModel model = served.model.withCacheSalt(cacheSalt(body));
         if (bestOf.isEmpty()) { return served.with(model); }
         int most = bestOf.get().candidates();
         int candidates = body.whole("best_of", 1, most).map(Long::intValue).orElse(most);
@@ -162,6 +162,14 @@ public final class ServedModels implements AutoCloseable {
         ((ObjectNode) body.json()).remove("best_of");
         boolean onlyReads = body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L));
         return served.with(onlyReads ? model : model.picking(bestOf.get().withCandidates(candidates)));
+    }
+
+    /** All fields that name a request's user; empty if it has none. */
+    private static String cacheSalt(Fields body) {
+        body.text("cache_salt"); // refuses other types
+        return Stream.of("/cache_salt", "/user", "/safety_identifier", "/metadata/user_id", "/prompt_cache_key")
+                .map(body.json()::at).filter(value -> !value.isMissingNode() && !value.isNull())
+                .map(Object::toString).collect(Collectors.joining("\n"));
     }
 
     /** The first model that writes text. */

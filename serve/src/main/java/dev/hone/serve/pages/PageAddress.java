@@ -38,14 +38,12 @@ record PageAddress(ServerSettings settings, ServerKey kind, String secret) {
         return new PageAddress(Config.with(settings, Map.of("port", port)), kind, secret);
     }
 
-    /** Only its owner can read a temporary file, also after it is renamed. */
     void write(Path folder) {
         AtomicFiles.createFolder(folder);
         byte[] json = Json.MAPPER.writeValueAsBytes(Json.object("host", settings.host(), "port", settings.port(),
                 "allowed_hosts", settings.allowedHosts(), "public_url", settings.publicUrl(), "api_key_env",
                 settings.apiKeyEnv(), "key", secret));
-        AtomicFiles.writing(folder.resolve(FILE), () -> AtomicFiles
-                .install(Files.write(Files.createTempFile(folder, FILE, ".tmp"), json), folder.resolve(FILE)));
+        AtomicFiles.replaceSecret(folder.resolve(FILE), json);
     }
 
     String key() { return settings.key(kind, System.getenv()).orElse(secret); }

@@ -82,11 +82,16 @@ class OpenAiRoutesTest {
 
     /** At this temperature, only the same answer to an earlier request gives right drafts. */
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/chat/completions", "/v1/completions"})
-    void requestsWithDifferentSaltsShareNoDrafts(String route) throws IOException {
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /v1/chat/completions | 'cache_salt':'%s'
+            /v1/completions      | 'user':'%s'
+            /v1/chat/completions | 'safety_identifier':'%s','cache_salt':'of all'
+            /v1/chat/completions | 'metadata':{'user_id':'%s'}""")
+    void requestsOfDifferentUsersShareNoDrafts(String route, String user) throws IOException {
         String body = "{" + (route.contains("chat") ? HI : "'prompt':'Hi'")
-                + ",'max_tokens':30,'temperature':90,'top_k':0,'seed':3,'ignore_eos':true,'cache_salt':'%s" + route
-                + "'}";
+                + ",'max_tokens':30,'temperature':90,'top_k':0,'seed':3,'ignore_eos':true,"
+                + user.replace("%s", "%s" + user.length())
+                + "}";
         double before = draftedTokens();
         for (String salt : List.of("a", "b", "c")) { server.json(route, body.formatted(salt)); }
         assertThat(draftedTokens()).isLessThan(before + 5);

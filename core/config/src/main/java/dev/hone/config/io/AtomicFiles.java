@@ -24,6 +24,13 @@ public final class AtomicFiles {
         }
     }
 
+    /** Like {@link #replace}, for a file that only its owner can read. A temporary file has these rights. */
+    public static void replaceSecret(Path path, byte[] content) {
+        writing(path, () -> install(
+                Files.write(Files.createTempFile(folderOf(path), String.valueOf(path.getFileName()), ".tmp"), content),
+                path));
+    }
+
     /** Syncs a complete temporary file and renames it to the target. */
     public static void install(Path aside, Path target) throws IOException {
         sync(aside);

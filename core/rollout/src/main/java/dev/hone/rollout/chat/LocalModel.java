@@ -143,9 +143,12 @@ public class LocalModel implements AutoCloseable {
 
     /**
      * The same open model for the requests of one user or customer. Requests with different salts share neither cached
-     * prompts nor drafts, so the time of an answer does not reveal the texts of others. Close only one of the two objects.
+     * prompts nor drafts, so the time of an answer does not reveal the texts of others. A further salt divides the
+     * requests again, such as a customer's by user. Close only one of the two objects.
      */
-    public LocalModel withCacheSalt(String cacheSalt) { return new LocalModel(this, cacheSalt, bestOf); }
+    public LocalModel withCacheSalt(String cacheSalt) {
+        return new LocalModel(this, cacheSalt.isEmpty() ? salt : salt + cacheSalt.length() + " " + cacheSalt, bestOf);
+    }
 
     /**
      * The same open model, which picks each answer from its usual answer and samples. An answer that is cut off or
