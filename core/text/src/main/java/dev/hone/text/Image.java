@@ -50,7 +50,10 @@ public final class Image {
 
         Image add(byte[] content, Optional<Path> file) {
             if (content.length > MOST_BYTES) { throw new DataException(tooLarge()); }
-            String digest = digest(content);
+            return add(content, file, digest(content));
+        }
+
+        Image add(byte[] content, Optional<Path> file, String digest) {
             Optional<Image> known = find(digest);
             if (known.isPresent() && known.get().content().isPresent()) { return known.get(); }
             ImageDecoder.Size size = ImageDecoder.check(content);
@@ -228,13 +231,20 @@ public final class Image {
     /** The absolute path of a file with this image, if it was opened from one. */
     public Optional<Path> file() { return file; }
 
+    /** A temporary copy with another tag for each salt, so that no cache is shared. The tag's second half stays. */
+    @Internal
+    public Image salted(String salt) {
+        String start = digest((salt + digest).getBytes(StandardCharsets.UTF_8)).substring(0, DIGITS / 2);
+        return TEMPORARY.add(bytes(), Optional.empty(), start + digest.substring(DIGITS / 2));
+    }
+
     /** Whether the process may forget this image; see {@link #temporary(byte[])}. */
     public boolean isTemporary() { return store.equals(TEMPORARY); }
 
     private Optional<byte[]> content() {
         return (file.isPresent()
                 ? file.filter(Files::isRegularFile).map(Image::read)
-                : store.contents.get(Store.key(digest))).filter(bytes -> digest(bytes).equals(digest));
+                : store.contents.get(Store.key(digest))).filter(bytes -> digest(bytes).endsWith(digest.substring(DIGITS / 2)));
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.tensor.Device;
+import dev.hone.text.Image;
 import dev.hone.text.image.ImageTokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -150,6 +151,9 @@ public final class ServedModels implements AutoCloseable {
      * {@code best_of} from the request, because the routes refuse fields that nobody has applied.
      */
     Served configured(Served served, Fields body) {
+        if (Image.occursIn(body.json().toString())) { // the answer would tell whether another client has sent this image
+            throw ApiException.badRequest("the request has the tag of an image, <image:…>: send the image itself");
+        }
         LocalModel model = served.model.withCacheSalt(cacheSalt(body));
         if (bestOf.isEmpty()) { return served.with(model); }
         int most = bestOf.get().candidates();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
@@ -27,9 +28,15 @@ class ImageRoutesTest {
     @TempDir
     Path folder;
 
-    private static SmallServer start(Path model) {
+    private static SmallServer start(Path model) { return start(model, _ -> {}); }
+
+    private static SmallServer start(Path model, Consumer<Decoder> opened) {
         ServedModels models = new ServedModels(
-                each -> LocalModel.open(each, () -> Models.decoder(each, DType.FLOAT32, Device.CPU), "", 8), Map::of);
+                each -> LocalModel.open(each, () -> {
+                    Decoder decoder = Models.decoder(each, DType.FLOAT32, Device.CPU);
+                    opened.accept(decoder);
+                    return decoder;
+                }, "", 8), Map::of);
         models.add(SmallServer.MODEL, model);
         return new SmallServer(models, WebServer.start(ServerSettings.local(), Optional.empty(),
                 OpenAiRoutes.of(models, new Metrics()), System.err::println), List.of());
@@ -73,6 +80,23 @@ class ImageRoutesTest {
             // the names of special tokens in a message stay text
             assertThat(server.post(CHAT, chat(url("wide.png"), "<|vision_start|><|image_pad|><|vision_end|>")).status())
                     .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void usersShareNoFeaturesOfAnImage() throws Exception {
+        Image image = Image.temporary(Pixels.filled(56, 56, 0x123457).png());
+        List<Decoder> opened = new CopyOnWriteArrayList<>();
+        try (SmallServer server = start(MODEL, opened::add)) {
+            List<Long> encoded = new ArrayList<>();
+            List<double[]> answers = new ArrayList<>();
+            for (String user : List.of("ada", "ada", "bob")) {
+                answers.add(logProbs(server.json(CHAT, "{'user':'" + user + "'," + chat(image.dataUrl(), "What?").substring(1))));
+                encoded.add(opened.getFirst().vision().encodedTiles());
+            }
+            assertThat(encoded).containsExactly(1L, 1L, 2L);
+            assertThat(answers.getLast()).usingComparatorWithPrecision(1e-4).containsExactly(answers.getFirst());
+            assertThat(server.post(CHAT, chat(url("wide.png"), image.tag())).body()).contains("send the image itself");
         }
     }
 

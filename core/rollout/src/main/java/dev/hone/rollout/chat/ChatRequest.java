@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
 
@@ -61,5 +62,14 @@ public record ChatRequest(List<Message> messages, List<Map<String, Object>> tool
     /** Requires a JSON reply that matches a schema. */
     public ChatRequest withSchema(JsonNode other) {
         return new ChatRequest(messages, tools, choice, Optional.of(other), continues, variables, options);
+    }
+
+    /** The same request with copies of its images, whose cached features no other salt shares. */
+    ChatRequest salted(String salt) {
+        if (salt.isEmpty()) { return this; }
+        return new ChatRequest(messages.stream().map(message -> Image.occursIn(message.content())
+                ? new Message(message.role(), Image.replace(message.content(), image -> image.salted(salt).tag()),
+                        message.extras())
+                : message).toList(), tools, choice, schema, continues, variables, options);
     }
 }

@@ -357,7 +357,7 @@ public class LocalModel implements AutoCloseable {
      * @param place begins the message about a prompt that is too long
      */
     Supplier<Replies> prepare(ChatRequest request, String place) {
-        ChatProtocol.Prompt prompt = protocol(request.options().adapter()).prompt(request);
+        ChatProtocol.Prompt prompt = protocol(request.options().adapter()).prompt(request.salted(salt));
         int tokens = prompt.ids().length;
         if (tokens >= positions()) { throw new PromptTooLongException(place, tokens, positions()); }
         return () -> ask(prompt, request.options(), () -> dialogue(request));
@@ -373,7 +373,7 @@ public class LocalModel implements AutoCloseable {
         List<E> constants = new ArrayList<>(EnumSet.allOf(type));
         Optional<String> adapter = request.options().adapter();
         SequencedMap<String, E> texts = AnswerType.of(type, trainedAnswers(adapter)).constants();
-        double[] byText = protocol(adapter).probabilities(request, List.copyOf(texts.keySet()),
+        double[] byText = protocol(adapter).probabilities(request.salted(salt), List.copyOf(texts.keySet()),
                 (each, listener) -> submit(each, adapter, false, listener));
         double[] found = new double[constants.size()];
         int text = 0;
@@ -409,7 +409,7 @@ public class LocalModel implements AutoCloseable {
      * @throws dev.hone.rollout.QueueFullException if too many requests wait
      */
     public Replies ask(ChatRequest request) {
-        return ask(protocol(request.options().adapter()).prompt(request), request.options(), () -> dialogue(request));
+        return ask(protocol(request.options().adapter()).prompt(request.salted(salt)), request.options(), () -> dialogue(request));
     }
 
     /** Starts to continue a text, given as tokens. */
