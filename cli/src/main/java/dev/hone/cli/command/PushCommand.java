@@ -21,10 +21,9 @@ public final class PushCommand extends Command {
                     "hub_model_id",
                     "repo_id"}, doc = "Name of the repository on the hub: user/name or organisation/name.")
             String repository,
-            @Setting(aliases = {"private",
-                    "hub_private_repo"}, doc = "Whether a new repository is private. Default: the owner's"
-                            + " default on the hub.")
-            Optional<Boolean> isPrivate,
+            @Setting(value = "true", aliases = {"private", "hub_private_repo"}, doc = "Create a private repository, and"
+                    + " refuse a public one. With false, a new repository is public.")
+            boolean isPrivate,
             @Setting(value = "main", aliases = "hub_revision", doc = "Branch; created if it does not exist.")
             String revision,
             @Setting(value = "Upload model", doc = "Commit message.")
@@ -48,8 +47,9 @@ public final class PushCommand extends Command {
             terminal.note("wrote " + folder.resolve(CARD)
                     + ", the model card; to keep your own changes to it, delete its last line");
         }
-        terminal.result(Hub.push(folder, settings.repository() + "@" + settings.revision(), settings.isPrivate(),
-                settings.commitMessage(), terminal::note));
+        terminal.result(
+                Hub.push(folder, settings.repository() + "@" + settings.revision(), Optional.of(settings.isPrivate()),
+                        settings.commitMessage(), terminal::note));
         return 0;
     }
 }

@@ -85,7 +85,7 @@ final class Upload {
             post("api/repos/create", asked);
         } else if (hidden.orElse(false) && !repository.get().path("private").asBoolean(true)) {
             throw new HubException(
-                    "%s exists and is public, expected a private repository: make it private in its settings at %s, or leave out --private"
+                    "%s exists and is public, expected a private repository: make it private in its settings at %s, or publish the files with --private=false"
                             .formatted(name.repository(), client.at(name.repository() + "/settings")));
         }
         if (!name.revision().equals(HubName.MAIN) && find(api + "/revision/" + revision).isEmpty()) {
