@@ -82,7 +82,7 @@ public final class ThreeWays {
         RecordedAgents agents = RecordedAgents.waiting(LIMITS, ServerSettings.local(), key);
         ProcessBuilder python = new ProcessBuilder(System.getenv().getOrDefault("PYTHON", "python3"),
                 System.getProperty("sdk.agent"), agents.url()).inheritIO();
-        python.environment().put("HONE_API_KEY", key);
+        python.environment().put("HONE_AGENT_KEY", key);
         python.start();
         return agents;
     }

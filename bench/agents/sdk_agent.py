@@ -1,6 +1,6 @@
 """The agent of ThreeWays.java, written with OpenAI's Agents SDK. It uses the SDK's default, the Responses API.
 
-HONE_API_KEY=KEY python sdk_agent.py http://127.0.0.1:PORT
+HONE_AGENT_KEY=KEY python sdk_agent.py http://127.0.0.1:PORT
 
 It fetches tasks from a run with --environment agents:PORT until the run has ended.
 """
@@ -74,7 +74,7 @@ async def work(client: AsyncOpenAI) -> None:
 
 async def main() -> None:
     set_tracing_disabled(True)
-    async with AsyncOpenAI(base_url=sys.argv[1], api_key=os.environ["HONE_API_KEY"]) as client:
+    async with AsyncOpenAI(base_url=sys.argv[1], api_key=os.environ["HONE_AGENT_KEY"]) as client:
         await asyncio.gather(*(work(client) for _ in range(WORKERS)))
 
 

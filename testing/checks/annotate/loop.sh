@@ -13,7 +13,7 @@ first=$(cd "$1" && pwd)
 mkdir -p "$2"
 out=$(cd "$2" && pwd)
 model=$first/sft/model
-export HONE_API_KEY=bench-$$-$RANDOM
+export HONE_RATER_KEY=bench-$$-$RANDOM
 port=${PORT:-8765}
 sampling="--max_new_tokens 24 --temperature 1"
 
@@ -22,7 +22,7 @@ head -n 250 "$first/data/questions.jsonl" >"$out/questions.jsonl"
   --train dpo --train_after 200 --train_settings learning_rate=5e-4,beta=1,rpo_alpha=4,max_steps=40,per_device_train_batch_size=16 &
 server=$!
 trap 'kill $server 2>/dev/null || true' EXIT
-python3 "$here/annotator.py" rank "http://127.0.0.1:$port" "$HONE_API_KEY" 200
+python3 "$here/annotator.py" rank "http://127.0.0.1:$port" "$HONE_RATER_KEY" 200
 kill $server
 wait $server || true
 

@@ -21,8 +21,8 @@ BRIDGE=hones$SEED
 OUT=$WORK/learned
 JVM=("${JAVA:-java}" -XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED --add-modules=jdk.incubator.vector
     -cp "$WORK/classes:$CLASSES")
-HONE_API_KEY=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
-export HONE_API_KEY
+HONE_TRAINING_KEY=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
+export HONE_TRAINING_KEY
 
 # The hosts 1 and 2 are the ranks, 3 and 4 the samplers.
 network() {
@@ -80,7 +80,8 @@ for rank in 0 1; do
         --eval_data "$WORK/unseen.jsonl" --environment 'ToolUse$Village' --max_tool_calls 5 \
         --max_completion_length 120 --max_steps "$STEPS" --per_device_train_batch_size 128 --learning_rate 2e-3 \
         --eval_steps 20 --seed "$SEED" --samples 0 --logging_steps 1 --tensorboard false --out "$OUT" \
-        --samplers "http://$NET.3:8000,http://$NET.4:8000" --sampler_token_env HONE_API_KEY "${@:2}"
+        --samplers "http://$NET.3:8000,http://$NET.4:8000" --sampler_token_env HONE_TRAINING_KEY \
+        --sampler_plain_http true "${@:2}"
 done
 await_step $((STEPS / 3))
 kill -9 "${pids[4]}"

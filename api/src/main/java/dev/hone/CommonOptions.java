@@ -108,9 +108,10 @@ public final class CommonOptions {
         /** Folder in which the relative paths of images begin; empty = the folder of the data file. Optional. Key:
             {@code image_folder}. */
         default B imageFolder(Path value) { return with("image_folder", value); }
-        /** Images that rows may have, for a model that sees: any = files, web addresses and embedded data; embedded
-            = only data in the rows; none = columns with images are not used. One of any, embedded or none. Default:
-            any. Key: {@code image_sources}. */
+        /** Images that rows may have, for a model that sees: any = files, web addresses and embedded data, but rows
+            from the hub get only their own files and public hosts; trusted = without this limit; embedded = only
+            data in the rows; none = columns with images are not used. One of any, embedded, none or trusted.
+            Default: any. Key: {@code image_sources}. */
         default B imageSources(dev.hone.text.data.ImageOptions.Sources value) { return with("image_sources", value); }
         /** Other values for the model's image processor, such as do_image_splitting=false or max_pixels=200704. They
             are saved with the model. Default: empty. Key: {@code image_processor}. */

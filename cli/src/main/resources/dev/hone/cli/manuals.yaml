@@ -444,7 +444,8 @@ serve:
     Answers chat, response and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, replies
     in a JSON schema, log-probs. Reward models and classifiers answer at /v1/score, /v1/rerank and /classify. LoRA
     adapters are served with their base model under their own names. By default only programs on this machine can
-    connect. For others set --host, and a key in the environment variable HONE_API_KEY.
+    connect. For others set --host, and a key in the environment variable HONE_API_KEY. Fine-tuning jobs and new
+    weights then need another key, in HONE_TRAINING_KEY. Behind a proxy, set --public_url.
   examples:
     - hone serve --model runs/chat/model
     - hone serve --model models/base --adapters sql=runs/sql/model,brief=runs/brief/model --port 8080
@@ -478,7 +479,7 @@ board:
     the settings in which runs differ. A form starts new runs and shows the command line for the same run. Each run is
     a separate process. Ctrl-C stops the board; the runs that it started end after their current step with a
     checkpoint. You can chat with a finished run next to its base model. Another view shows the result of hone ratings.
-    Open the link that the command prints.
+    Open the link that the command prints. The board's key starts commands, so raters get a link of their own.
   examples:
     - hone board
     - hone board runs/experiments --port 8080
@@ -557,15 +558,16 @@ export:
 
 push:
   summary: upload a model folder to the Hugging Face hub
-  usage: 'DIR org/name [--private] [--revision BRANCH] [--commit_message TEXT]'
+  usage: 'DIR org/name [--private=false] [--revision BRANCH] [--commit_message TEXT]'
   purpose: |
-    Uploads the folder's files in one commit and creates the repository if it does not exist. Unchanged files are
-    not uploaded again. If the folder has no README.md, Hone writes a model card with the base model, data,
+    Uploads the folder's files in one commit, and creates a private repository if there is none. A public one needs
+    --private=false. Unchanged files are not uploaded again.
+    If the folder has no README.md, Hone writes a model card with the base model, data,
     method, settings and metrics of the run, and an example. You need a token with write access, in HF_TOKEN or
     stored by hf auth login.
   examples:
     - hone push runs/chat/model org/chat
-    - hone push runs/chat/model org/draft --private --revision second
+    - hone push runs/chat/model org/open --private=false --revision second
 
 plan:
   summary: estimate the memory and time of a run

@@ -244,7 +244,8 @@ public final class Image {
     private Optional<byte[]> content() {
         return (file.isPresent()
                 ? file.filter(Files::isRegularFile).map(Image::read)
-                : store.contents.get(Store.key(digest))).filter(bytes -> digest(bytes).endsWith(digest.substring(DIGITS / 2)));
+                : store.contents.get(Store.key(digest)))
+                .filter(bytes -> digest(bytes).endsWith(digest.substring(DIGITS / 2)));
     }
 
     /**

@@ -91,7 +91,8 @@ class ImageRoutesTest {
             List<Long> encoded = new ArrayList<>();
             List<double[]> answers = new ArrayList<>();
             for (String user : List.of("ada", "ada", "bob")) {
-                answers.add(logProbs(server.json(CHAT, "{'user':'" + user + "'," + chat(image.dataUrl(), "What?").substring(1))));
+                answers.add(logProbs(
+                        server.json(CHAT, "{'user':'" + user + "'," + chat(image.dataUrl(), "What?").substring(1))));
                 encoded.add(opened.getFirst().vision().encodedTiles());
             }
             assertThat(encoded).containsExactly(1L, 1L, 2L);

@@ -409,7 +409,8 @@ public class LocalModel implements AutoCloseable {
      * @throws dev.hone.rollout.QueueFullException if too many requests wait
      */
     public Replies ask(ChatRequest request) {
-        return ask(protocol(request.options().adapter()).prompt(request.salted(salt)), request.options(), () -> dialogue(request));
+        return ask(protocol(request.options().adapter()).prompt(request.salted(salt)), request.options(),
+                () -> dialogue(request));
     }
 
     /** Starts to continue a text, given as tokens. */
