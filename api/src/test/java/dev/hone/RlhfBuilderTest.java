@@ -65,8 +65,9 @@ class RlhfBuilderTest {
                 });
         assertThatThrownBy(builder::run).hasMessageContaining("the database is down");
         assertThat(builder.resume(true).run().verdict().headline()).contains("the program's rater");
-        assertThat(calls.get()).as("one pair is rated again; the models and the picks are compared on 4 prompts")
-                .isBetween(82, 82 + 2 * 4 + 2 * 4);
+        assertThat(calls.get()).as(
+                "one pair is rated again, and three check the rater; the models and the picks are compared on 4 prompts")
+                .isBetween(88, 88 + 2 * 4 + 2 * 4);
     }
 
     @Test

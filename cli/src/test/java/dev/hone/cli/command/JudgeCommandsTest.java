@@ -130,15 +130,19 @@ class JudgeCommandsTest {
 
     @Test
     void labellingContinuesAfterEndedCreditASpentBudgetAndAKill() throws Exception {
+        rows(1);
+        assertThat(output(Cli.run(label("out.jsonl", ", cache=" + at("other.cache"))))).contains("labelled");
+        Path out = folder.resolve("out.jsonl");
+        String earlier = Files.readString(out);
+        paid.clear();
         rows(1000);
-        Path out = Files.writeString(folder.resolve("out.jsonl"), "earlier");
         credit.set(300);
         assertThat(Cli.run(label("out.jsonl", "")).refusal())
                 .contains("will get 1,000 requests", "no credit left", "used 30,000 tokens in 300").doesNotContain(KEY);
         assertThat(unanswered.getAndSet(0)).as("no retries").isBetween(1, 8);
 
         credit.set(Integer.MAX_VALUE);
-        assertThat(Cli.run(label("out.jsonl", ", token_budget=30000")).refusal()).contains("will get 700 requests",
+        assertThat(Cli.run(label("out.jsonl", ", token_budget=30000")).refusal()).contains("will get 701 requests",
                 "of its 30,000 tokens", "repeat the command");
         assertThat(paid).hasSizeBetween(590, 600);
 
@@ -149,12 +153,13 @@ class JudgeCommandsTest {
             process.await(() -> unanswered.get() == 8);
             process.kill();
         }
-        assertThat(out).hasContent("earlier");
+        assertThat(out).hasContent(earlier);
 
         credit.set(Integer.MAX_VALUE);
-        assertThat(output(Cli.run(label("out.jsonl", "")))).contains("in 390 requests; 610 replies came from");
-        assertThat(paid).hasSize(1000).doesNotHaveDuplicates();
-        assertThat(output(Cli.run(label("unbroken.jsonl", "")))).contains("1,000 rows labelled", "in 1,000 requests");
+        assertThat(output(Cli.run(label("out.jsonl", "")))).contains("in 394 requests; 607 replies came from");
+        assertThat(paid).as("each start has a trial").filteredOn(asked -> !asked.contains("2 + 2")).hasSize(1000)
+                .doesNotHaveDuplicates();
+        assertThat(output(Cli.run(label("unbroken.jsonl", "")))).contains("1,000 rows labelled", "in 1,001 requests");
         assertThat(out).hasSameBinaryContentAs(folder.resolve("unbroken.jsonl"));
     }
 
@@ -173,7 +178,7 @@ class JudgeCommandsTest {
     @Test
     void aVerdictAndAnEvaluationCompareOldAndNewAnswers() throws IOException {
         assertThat(output(sft("run"))).containsPattern("judge.* rose from 0");
-        assertThat(paid).as("a trial, and 20 pairs in both orders").hasSize(41)
+        assertThat(paid).as("a trial before the training and one after it, and 20 pairs in both orders").hasSize(42)
                 .allMatch(request -> request.endsWith("\"a\":[1,2],\"b\":3}"));
 
         paid.clear();
@@ -210,10 +215,10 @@ class JudgeCommandsTest {
 
     @Test
     void aTrainingEndsWithItsJudgeAndPaysNoReplyAgain() throws IOException {
-        credit.set(7);
+        credit.set(8);
         assertThat(grpo("false").refusal()).contains("will get about 8 requests", "no credit left");
         credit.set(Integer.MAX_VALUE);
-        assertThat(output(grpo("true"))).contains("200 tokens in 2 requests").doesNotContain(KEY);
+        assertThat(output(grpo("true"))).contains("300 tokens in 3 requests").doesNotContain(KEY);
         assertNoFileHasTheKey();
     }
 

@@ -58,7 +58,7 @@ class LabelCommandTest {
         assertThat(folder.resolve("out.jsonl")).content().contains("\"chosen\":\"yes\",\"rejected\":\"no\"")
                 .doesNotContain("\"chosen\":\"no\"");
         assertThat(told.toString(StandardCharsets.UTF_8)).contains("2 rows labelled", "50.0 % of 2 pairs",
-                "used 14 tokens");
+                "used 21 tokens");
     }
 
     @Test

@@ -214,7 +214,7 @@ class CompareStageTest {
         assertThat(out.resolve("model")).doesNotExist();
 
         assertThat(run(rater, () -> false).origin()).contains("from the stage red");
-        assertThat(calls).hasValue(2 * 24);
+        assertThat(calls).as("three prompts show that the rater is the same").hasValue(2 * (24 + 3));
     }
 
     @Test

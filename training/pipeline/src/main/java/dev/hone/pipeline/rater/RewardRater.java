@@ -31,6 +31,10 @@ import tools.jackson.databind.JsonNode;
 record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedReward> given) implements Rater {
     private static final String FILE = "ratings.jsonl";
     private static final int BATCH = 16;
+    /** So many stored questions are rated again, to notice another rater behind the same setting. */
+    private static final int REPEATED = 3;
+    /** The scores of one rater can differ by this share of the range of its stored scores. */
+    private static final double NOISE = 0.05;
 
     /** The different answers of a group, in an order that does not depend on their authors. */
     private record Question(String key, AnswerSet set, Item item, List<RewardInput> answers) {
@@ -39,6 +43,29 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                     .map(answer -> scores.isEmpty() ? Double.NaN : scores.get(item.answers().indexOf(answer.text())))
                     .toList());
         }
+    }
+
+    /** The ratings of the file's last rater. Each row has the number of the raters that were replaced before its own. */
+    private static final class Stored {
+        private final Map<String, List<Double>> scores = new HashMap<>();
+        /** Rows of the file that count only if the rater gives them again. */
+        private final Map<String, List<Double>> unchecked = new HashMap<>();
+        private int replaced;
+
+        void read(JsonNode row) {
+            while (replaced < row.path("replaced_raters").asInt(0)) { replace(); }
+            scores.put(row.path("key").asString(""),
+                    row.path("scores").valueStream().map(JsonNode::doubleValue).toList());
+        }
+
+        void replace() {
+            scores.clear();
+            replaced++;
+        }
+
+        boolean has(Question question) { return scores.containsKey(question.key); }
+
+        List<Double> of(Question question) { return scores.getOrDefault(question.key, List.of()); }
     }
 
     @Override public String name() {
@@ -63,18 +90,18 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         Notices notices = Stage.notices(context);
         List<Question> questions = groups.stream().map(this::question).toList();
         List<Question> unequal = questions.stream().filter(each -> !each.set.isEqual()).toList();
-        Map<String, List<Double>> stored = new HashMap<>();
+        Stored stored = new Stored();
         List<AutoCloseable> owned = new ArrayList<>();
-        try (SyncedLog log = SyncedLog.open(folder.resolve(FILE), row -> stored.put(row.path("key").asString(""),
-                row.path("scores").valueStream().map(JsonNode::doubleValue).toList()), notices)) {
-            Set<String> known = new HashSet<>(stored.keySet());
-            List<Question> open = unequal.stream().filter(each -> known.add(each.key)).toList();
-            long reused = unequal.stream().filter(each -> stored.containsKey(each.key)).count();
-            if (reused > 0) {
-                notices.accept(reused + " stored ratings count again. If " + name() + " now rates differently,"
-                        + " choose another --out");
+        try (SyncedLog log = SyncedLog.open(folder.resolve(FILE), stored::read, notices)) {
+            Set<String> known = new HashSet<>();
+            List<Question> different = unequal.stream().filter(each -> known.add(each.key)).toList();
+            List<NamedReward> rewards = different.isEmpty() ? List.of() : open(Judges.in(folder, notices), owned);
+            List<Question> open = unrated(different, rewards, stored, notices);
+            for (NamedReward each : rewards) {
+                if (each.function() instanceof JudgeReward judge) {
+                    judge.plan(judge.requests(answers(open), numbers(open)));
+                }
             }
-            List<NamedReward> rewards = open.isEmpty() ? List.of() : open(open, Judges.in(folder, notices), owned);
             RewardScores all = RewardScores.NONE;
             int failed = 0;
             for (List<Question> batch : open.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
@@ -82,9 +109,9 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 RewardScores scores = score(rewards, batch);
                 all = all.plus(scores);
                 failed += batch.size() - store(batch, scores.totals().iterator(), log, stored);
-                if (isFault(scores, failed, unequal.stream().map(Question::key).distinct().count())) {
+                if (isFault(scores, failed, different.size())) {
                     throw new FatalRewardException(
-                            name() + " gave no score: " + all.firstReasons() + ". The " + stored.size()
+                            name() + " gave no score: " + all.firstReasons() + ". The " + stored.scores.size()
                                     + " ratings so far stay in " + folder.resolve(FILE)
                                     + ". Correct the rater, and continue with --resume");
                 }
@@ -97,7 +124,7 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
             Resources.close(owned);
         }
         return Optional
-                .of(questions.stream().map(each -> each.ranking(stored.getOrDefault(each.key, List.of()))).toList());
+                .of(questions.stream().map(each -> each.ranking(stored.of(each))).toList());
     }
 
     /** A rater may be unable to score single answers. An exception or many gaps are a fault. */
@@ -105,15 +132,40 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         return failed > groups / 5 || batch.hasException();
     }
 
-    private List<NamedReward> open(List<Question> groups, Judges judges, List<AutoCloseable> owned) {
-        List<NamedReward> rewards = new ArrayList<>(given);
-        for (RewardRules.Chosen each : chosen) {
-            rewards.add(judges.openChecked(each, owned));
-            if (rewards.getLast().function() instanceof JudgeReward judge) {
-                judge.plan(judge.requests(answers(groups), numbers(groups)));
-            }
+    private List<NamedReward> open(Judges judges, List<AutoCloseable> owned) {
+        return Stream.concat(given.stream(), chosen.stream().map(each -> judges.openChecked(each, owned))).toList();
+    }
+
+    /** The questions for the rewards. Judges get all of them, because they check and reuse their own stored replies. */
+    private List<Question> unrated(List<Question> all, List<NamedReward> rewards, Stored stored, Notices notices) {
+        List<Question> rated = all.stream().filter(stored::has).toList();
+        if (rated.isEmpty()) { return all; }
+        if (rewards.stream().allMatch(each -> each.function() instanceof JudgeReward)) {
+            rated.forEach(
+                    each -> stored.unchecked.put(each.key, Objects.requireNonNull(stored.scores.remove(each.key))));
+            return all;
         }
-        return rewards;
+        if (hasChanged(rewards, rated.stream().limit(REPEATED).toList(), stored)) {
+            notices.accept(name() + " now rates differently, so its " + rated.size() + " stored ratings do not count");
+            stored.replace();
+            return all;
+        }
+        notices.accept(rated.size() + " stored ratings count again");
+        return all.stream().filter(each -> !stored.has(each)).toList();
+    }
+
+    /** Other scores must come twice, because some raters vary. */
+    private static boolean hasChanged(List<NamedReward> rewards, List<Question> rated, Stored stored) {
+        DoubleSummaryStatistics range = stored.scores.values().stream().flatMap(List::stream)
+                .mapToDouble(Double::doubleValue).summaryStatistics();
+        double noise = NOISE * (range.getMax() - range.getMin());
+        Supplier<List<Double>> fresh = () -> score(rewards, rated).totals().stream()
+                .map(each -> each.usable() ? each.total() : Double.NaN).toList();
+        BiPredicate<List<Double>, List<Double>> differ = (one, other) -> IntStream.range(0, one.size())
+                .anyMatch(i -> Math.abs(one.get(i) - other.get(i)) > noise);
+        List<Double> now = fresh.get();
+        return differ.test(now, rated.stream().map(stored::of).flatMap(List::stream).toList())
+                && !differ.test(now, fresh.get());
     }
 
     private static RewardScores score(List<NamedReward> rewards, List<Question> batch) {
@@ -123,15 +175,18 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
     }
 
     /** Returns the number of groups whose answers all have a score. */
-    private int store(List<Question> batch, Iterator<Score> scores, SyncedLog log, Map<String, List<Double>> stored) {
+    private int store(List<Question> batch, Iterator<Score> scores, SyncedLog log, Stored stored) {
         int rated = 0;
         for (Question group : batch) {
             List<Double> values = group.answers.stream().map(_ -> scores.next())
                     .filter(Score::usable).map(Score::total).toList();
             if (values.size() < group.answers.size()) { continue; }
-            log.appendWithoutSync(Results.row("key", group.key, "prompt", Item.turns(group.item.prompt()),
-                    "responses", group.item.answers(), "scores", values, "labelled_by", name()));
-            stored.put(group.key, values);
+            if (!values.equals(stored.unchecked.get(group.key))) {
+                log.appendWithoutSync(Results.row("key", group.key, "prompt", Item.turns(group.item.prompt()),
+                        "responses", group.item.answers(), "scores", values, "labelled_by", name(), "replaced_raters",
+                        stored.replaced));
+            }
+            stored.scores.put(group.key, values);
             rated++;
         }
         log.sync();

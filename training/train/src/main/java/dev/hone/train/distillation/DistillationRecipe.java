@@ -189,7 +189,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 ? size.withCompletions(longestPrompt(rows) + named.maxNewTokens(), settings.training().rowsPerStep(),
                         named.numIterations())
                 : size);
-        RowColumns columns = columns(student, plan, run);
+        RowColumns columns = columns(student, rows, plan, run);
         TrainStep step = new TokenStep(student, loss(student, teacher), plan.options());
         EpochBatches batches = rows.batches(plan, columns);
         return new Training(named.writes() ? answered(batches, student, teacher, plan, run) : batches, step,
@@ -213,13 +213,12 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     /** Computes the teacher's columns in advance and stores them on disk. */
-    private RowColumns columns(Decoder student, StepPlan plan, Run run) {
+    private RowColumns columns(Decoder student, TrainingRows all, StepPlan plan, Run run) {
         Path cache = named.teacherCache().orElse(new RunFolder(settings.run().out()).reference());
         if (served.isPresent()) {
-            TeacherServer server = served.get().settings();
-            String form = server.teacherUrl() + " " + server.teacherName() + " " + served.get().best();
-            return new ReferenceReader(reading(served.get(), run.listener()), new ReferenceStore(cache, form),
-                    () -> ReferenceModel.itself(student), plan.microbatches(), run.listener(), true);
+            return new TeacherStore(served.get(), run.listener().notices()).columns(cache, all.training(),
+                    store -> new ReferenceReader(reading(served.get(), run.listener()), store,
+                            () -> ReferenceModel.itself(student), plan.microbatches(), run.listener(), true));
         }
         if (named.teacherTopK() == 0) { return RowColumns.NONE; }
         BestTokens best = best(student);

@@ -75,11 +75,13 @@ public final class ReferenceStore {
         }
     }
 
+    public boolean isEmpty() { return known.isEmpty(); }
+
     /** The values of a row; empty if they are missing. */
-    Optional<float[]> get(Packed row) { return Optional.ofNullable(known.get(Key.of(row))); }
+    public Optional<float[]> get(Packed row) { return Optional.ofNullable(known.get(Key.of(row))); }
 
     /** Adds the values of a row; {@link #write} saves them. */
-    void put(Packed row, float[] numbers) {
+    public void put(Packed row, float[] numbers) {
         Key key = Key.of(row);
         if (known.putIfAbsent(key, numbers) == null) { unwritten.put(key, numbers); }
     }

@@ -33,6 +33,8 @@ public final class TeacherServerStub implements AutoCloseable {
     /** What becomes of the request with this number, counted from 1: a code, 0 for silence. */
     public volatile IntUnaryOperator codes = number -> 200;
     public volatile boolean echoes;
+    /** Multiplies the log-probs, as if another model answered. */
+    public volatile float factor = 1;
 
     public TeacherServerStub(Path folder) throws IOException {
         this.model = Models.decoder(folder, DType.FLOAT32, Device.CPU);
@@ -81,7 +83,7 @@ public final class TeacherServerStub implements AutoCloseable {
             int from = 2 * all.count() * (i - 1);
             for (int k = 0; k < all.count(); k++) {
                 int id = (int) known[from + k];
-                float logProb = known[from + all.count() + k];
+                float logProb = factor * known[from + all.count() + k];
                 if (k < best || id == ids[i]) { place.putObject("" + id).put("logprob", logProb).put("rank", k + 1); }
                 if (k < best) { texts.put("token_id:" + id, logProb); }
                 if (id == ids[i]) { tokenLogProbs.add(logProb); }

@@ -97,6 +97,19 @@ class ServedTeacherRunTest {
     }
 
     @Test
+    void storedLogProbsCountOnlyForTheirTeacher() {
+        String line = "--lmbda 0 --max_steps 2 --teacher_top_k 20 --teacher_cache " + folder.resolve("cache");
+        double[] first = losses("gkd", "first", served(""), line);
+        int requests = server.requests();
+        server.factor = 2;
+        assertThat(losses("gkd", "other", served(""), line)).isNotEqualTo(first);
+        assertThat(server.requests()).isEqualTo(2 * requests);
+        server.factor = 1;
+        assertThat(losses("gkd", "again", served(""), line)).isEqualTo(first);
+        assertThat(server.requests()).as("only the trial").isEqualTo(2 * requests + 1);
+    }
+
+    @Test
     void mistakesAreTold() {
         assertThatThrownBy(() -> losses("gkd", "two", served(""), "--teacher_model " + TEACHER))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("one teacher");

@@ -1,7 +1,6 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
-import dev.hone.config.UrlKeys;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
@@ -31,7 +30,7 @@ public final class ChatService implements AutoCloseable {
     private static final int SMALLEST_CONTEXT = 250;
 
     private final HttpService service;
-    private final Optional<ReplyCache> cache;
+    private final Optional<StoredReplies> cache;
     private final TokenBudget budget;
     /** The form of the requests that each model has accepted. */
     private final Map<String, Set<RequestChange>> accepted = new ConcurrentHashMap<>();
@@ -40,7 +39,7 @@ public final class ChatService implements AutoCloseable {
     private final AtomicLong unexplained = new AtomicLong();
 
     /** The consequence of a response. */
-    private enum Outcome {
+    enum Outcome {
         /** The model has replied, perhaps without a usable text. */
         REPLIED,
         /** The service has refused or cut this prompt. Another setting of the service can change that. */
@@ -49,8 +48,11 @@ public final class ChatService implements AutoCloseable {
         UNEXPLAINED
     }
 
-    private record Result(Outcome outcome, ChatReply reply) {
-        Result(Outcome outcome, String failure) { this(outcome, ChatReply.failed(failure)); }
+    /** @param names of the model, as the response gives them */
+    record Result(Outcome outcome, ChatReply reply, JudgeIdentity names) {
+        Result(Outcome outcome, String failure) { this(outcome, ChatReply.failed(failure), JudgeIdentity.UNKNOWN); }
+
+        boolean isReply() { return outcome == Outcome.REPLIED; }
     }
 
     /**
@@ -61,20 +63,30 @@ public final class ChatService implements AutoCloseable {
      */
     public ChatService(String url, Optional<String> token, HttpService.Limits limits, Optional<Path> cache,
             long budget) {
-        this.cache = cache.map(ReplyCache::new);
-        this.service = new HttpService(HttpService.route(url, "/chat/completions"), token, limits);
+        this(url, token, limits, cache, budget, StoredReplies.Probe.OF_TEXTS, Log.NOTICES);
+    }
+
+    ChatService(String url, Optional<String> token, HttpService.Limits limits, Optional<Path> cache, long budget,
+            StoredReplies.Probe probe, Consumer<String> notes) {
+        URI address = HttpService.route(url, "/chat/completions");
+        this.cache = cache.map(file -> new StoredReplies(file, address, this::send, probe, notes));
+        this.service = new HttpService(address, token, limits);
         this.budget = new TokenBudget(budget);
     }
 
-    /** Returns the stored reply, or else sends the request. */
+    /** Returns the stored reply of the service's current model, or else sends the request. */
     public ChatReply ask(ChatRequest request) throws InterruptedException {
-        Optional<ChatReply> stored = stored(request);
-        if (stored.isPresent()) {
-            reused.incrementAndGet();
-            return stored.get();
+        if (cache.isPresent()) {
+            cache.get().check(List.of(request));
+            Optional<ChatReply> stored = cache.get().find(request);
+            if (stored.isPresent()) {
+                reused.incrementAndGet();
+                return stored.get();
+            }
+            cache.get().identify(request);
         }
         Result result = send(request);
-        if (result.outcome() == Outcome.REPLIED) { cache.ifPresent(file -> file.add(key(request), result.reply())); }
+        if (result.isReply()) { cache.ifPresent(file -> file.add(request, result)); }
         if (result.outcome() == Outcome.UNEXPLAINED && keepsFailing(request)) {
             throw failing(result.reply().failure());
         }
@@ -83,42 +95,47 @@ public final class ChatService implements AutoCloseable {
 
     /**
      * Returns the replies in the order of the requests. Equal requests are sent once. The first request to the service
-     * is its trial, and is sent alone.
+     * is sent alone.
      */
     List<ChatReply> askAll(List<ChatRequest> requests, int concurrency) {
         Map<ChatRequest, ChatReply> replies = new ConcurrentHashMap<>();
         Consumer<Stream<ChatRequest>> fetch = some -> HttpService.together(
                 some.<Callable<Boolean>>map(each -> () -> replies.put(each, ask(each)) == null).toList(), concurrency);
-        if (paid.get() == 0) { fetch.accept(unanswered(requests.stream()).limit(1)); }
+        Stream<ChatRequest> unanswered = unanswered(requests);
+        if (paid.get() == 0) { fetch.accept(unanswered.limit(1)); }
         fetch.accept(requests.stream().distinct().filter(each -> !replies.containsKey(each)));
         return requests.stream().map(each -> Objects.requireNonNull(replies.get(each))).toList();
     }
 
     /** The different requests that have no stored reply. */
-    Stream<ChatRequest> unanswered(Stream<ChatRequest> requests) {
-        Set<String> seen = new HashSet<>();
-        return requests.filter(request -> stored(request).isEmpty() && seen.add(key(request)));
+    Stream<ChatRequest> unanswered(List<ChatRequest> requests) {
+        try {
+            if (cache.isPresent()) { cache.get().check(requests); }
+        } catch (InterruptedException stopped) {
+            throw cancelled();
+        }
+        return requests.stream().distinct().filter(request -> cache.flatMap(file -> file.find(request)).isEmpty());
     }
 
-    /** Sends a request that must get a text, without the cache. */
-    ChatReply trial(ChatRequest request) throws InterruptedException {
-        ChatReply reply = send(request).reply();
-        if (reply.text().isEmpty()) { throw failing(reply.failure()); }
-        return reply;
+    /** Sends a request that must get a text, without the cache. Empty if it fails, but stored replies may be enough. */
+    Optional<ChatReply> trial(ChatRequest request) {
+        try {
+            Result result = send(request);
+            if (result.reply().text().isEmpty()) { throw failing(result.reply().failure()); }
+            cache.ifPresent(file -> file.tried(request, result));
+            return Optional.of(result.reply());
+        } catch (JudgeException failure) {
+            cache.filter(file -> !file.isEmpty()).orElseThrow(() -> failure).failed(request, failure);
+            return Optional.empty();
+        } catch (InterruptedException stopped) {
+            throw cancelled();
+        }
     }
 
-    /** A key in the address does not count, because users replace it when its credit ends. */
-    private String key(ChatRequest request) {
-        return ReplyCache.key(UrlKeys.masked(service.address().toString()), request);
+    private static CancellationException cancelled() {
+        Thread.currentThread().interrupt();
+        return new CancellationException("interrupted while waiting for the judge");
     }
-
-    /** Older caches have digests of the whole address. */
-    private Optional<ChatReply> stored(ChatRequest request) {
-        return cache.flatMap(file -> file.find(key(request))
-                .or(() -> file.find(ReplyCache.key(service.address().toString(), request))));
-    }
-
-    boolean hasStoredReplies() { return cache.filter(file -> !file.isEmpty()).isPresent(); }
 
     /** A harmless prompt in the same form shows whether the service still works. */
     private boolean keepsFailing(ChatRequest failed) throws InterruptedException {
@@ -192,7 +209,7 @@ public final class ChatService implements AutoCloseable {
         return ChatReply
                 .read(body.at("/choices/0"), request,
                         text -> service.explanation(text.getBytes(StandardCharsets.UTF_8)))
-                .map(reply -> new Result(Outcome.REPLIED, reply))
+                .map(reply -> new Result(Outcome.REPLIED, reply, JudgeIdentity.ofResponse(body)))
                 .orElseGet(() -> new Result(Outcome.UNEXPLAINED, request.logProbs()
                         ? "the reply has no log-probs; remove probabilities=true"
                         : "the reply has no text"));

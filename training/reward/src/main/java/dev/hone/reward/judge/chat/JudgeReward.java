@@ -12,6 +12,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.HttpService;
+import dev.hone.reward.judge.chat.JudgePrompt.Winner;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -22,6 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JudgeReward implements BatchReward, AutoCloseable {
     private static final AnswerPair TRIAL = new AnswerPair("What is 2 + 2?", "4", "5", Optional.empty());
+    /** The scores of one model for one answer can differ by this share of their range. */
+    private static final double NOISE = 0.15;
 
     private final Settings settings;
     private final JudgePrompt prompt;
@@ -57,7 +60,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
                 settings.lowest(), settings.highest());
         this.extraBody = JsonMapper.shared().readTree(settings.extraBody());
         this.service = new ChatService(settings.url(), token, new HttpService.Limits(settings.timeout(),
-                settings.retries(), settings.backoff(), 1 << 24), cache, settings.tokenBudget());
+                settings.retries(), settings.backoff(), 1 << 24), cache, settings.tokenBudget(),
+                new StoredReplies.Probe(_ -> request(TRIAL), this::agree), notes);
     }
 
     public Settings settings() { return settings; }
@@ -67,19 +71,22 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
 
     /** Sends one short request. If replies are stored, a failure is only a warning, because they may be enough. */
     public void trial() {
-        try {
-            ChatReply reply = service.trial(request(TRIAL));
-            if (!verdict(reply, reply).score().usable()) {
-                Notice.warning("judge", "the judge's reply to a trial request has no score or verdict. Small models"
-                        + " need structured=true, and reasoning models cannot use probabilities=true").sendTo(notes);
-            }
-        } catch (JudgeException failure) {
-            if (!service.hasStoredReplies()) { throw failure; }
-            Notice.warning("judge", "going on with stored replies, although " + failure.getMessage()).sendTo(notes);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("interrupted while waiting for the judge");
-        }
+        service.trial(request(TRIAL)).filter(reply -> !verdict(reply, reply).score().usable())
+                .ifPresent(_ -> Notice.warning("judge", "the judge's reply to a trial request has no score or verdict."
+                        + " Small models need structured=true, and reasoning models cannot use probabilities=true")
+                        .sendTo(notes));
+    }
+
+    /** Whether two replies to one request mean the same. Those without a score or a verdict need equal texts. */
+    private boolean agree(ChatReply one, ChatReply other) {
+        List<Double> values = Stream.of(one, other).flatMap(reply -> reply.text().stream())
+                .flatMap(text -> settings.mode() == Mode.SCORE
+                        ? prompt.readScore(text).stream().boxed()
+                        : JudgePrompt.verdict(text).map(Winner::points).stream())
+                .toList();
+        return values.size() == 2
+                ? Math.abs(values.getFirst() - values.getLast()) <= NOISE
+                : one.text().equals(other.text());
     }
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
@@ -188,7 +195,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     public void plan(Stream<ChatRequest> requests) {
         LongSummaryStatistics input = new LongSummaryStatistics();
         LongSummaryStatistics output = new LongSummaryStatistics();
-        service.unanswered(requests).forEach(request -> {
+        service.unanswered(requests.toList()).forEach(request -> {
             input.accept(request.expectedInputTokens());
             output.accept(request.maxTokens());
         });

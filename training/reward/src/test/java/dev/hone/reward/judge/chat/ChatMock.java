@@ -67,6 +67,11 @@ public final class ChatMock implements AutoCloseable {
         return replies.apply(question);
     }
 
+    /** The questions without the trials. */
+    public List<String> paid() {
+        return asked.stream().filter(question -> !question.contains("What is 2 + 2?")).toList();
+    }
+
     public String url() { return "http://127.0.0.1:" + server.getAddress().getPort() + "/v1/"; }
 
     @Override public void close() {

@@ -34,7 +34,7 @@ class ChatServiceTest {
             assertThat(service.ask(question("reasoner", "one")).text()).contains("fine");
             assertThat(service.ask(question("reasoner", "two")).text()).contains("fine");
             assertThat(service.ask(question("reasoner", "one")).text()).contains("fine");
-            assertThat(mock.requests).as("two refusals, two answers, one reply from the cache").hasSize(4);
+            assertThat(mock.requests).as("two refusals, the trial, two answers, one reply from the cache").hasSize(5);
             assertThat(mock.requests.getLast().path("max_completion_tokens").asInt()).isEqualTo(64);
             service.ask(question("other", "one"));
             assertThat(mock.requests.getLast().propertyNames()).contains("max_tokens", "temperature");
@@ -52,7 +52,7 @@ class ChatServiceTest {
     void anUnfinishedReplyIsNoAnswerAndIsNotPaidAgain(String choice, String reason) throws Exception {
         try (ChatMock mock = new ChatMock(
                 _ -> "200 {\"choices\": [" + choice + "], \"usage\": {\"total_tokens\": 9}}")) {
-            for (int spent : new int[]{9, 0}) {
+            for (int spent : new int[]{18, 9}) {
                 try (ChatService service = service(mock.url())) {
                     ChatReply reply = service.ask(question("m", "q"));
                     assertThat(reply.text()).isEmpty();
@@ -60,7 +60,7 @@ class ChatServiceTest {
                     assertThat(service.spent()).isEqualTo(spent);
                 }
             }
-            assertThat(mock.asked).hasSize(1);
+            assertThat(mock.paid()).hasSize(1);
         }
     }
 
@@ -122,7 +122,7 @@ class ChatServiceTest {
                     List.of(Message.system("Be fair."), Message.user(text)), 64, 0, OptionalLong.of(1),
                     Optional.of(empty), false, empty)).toList(), 8)).hasSize(4)
                     .allMatch(each -> each.text().isPresent());
-            assertThat(mock.requests).hasSize(1 + 3).last().asString().contains("Be fair.", "max_tokens");
+            assertThat(mock.requests).hasSize(1 + 1 + 3).last().asString().contains("Be fair.", "max_tokens");
         }
     }
 
@@ -155,7 +155,7 @@ class ChatServiceTest {
     @ParameterizedTest
     @ValueSource(strings = {"The parcel left the depot late on Monday night. ", "包裹周一很晚才离开仓库。"})
     void aCutPromptGetsNoAnswerUntilTheContextIsLarger(String sentence) throws Exception {
-        Iterator<Integer> read = List.of(2050, 4500).iterator();
+        Iterator<Integer> read = List.of(20, 2050, 4500).iterator();
         try (ChatMock mock = new ChatMock(_ -> "200 {\"choices\": [{\"message\": {\"content\": \"8\"}}], \"usage\":"
                 + " {\"prompt_tokens\": " + read.next() + "}}"); ChatService service = service(mock.url())) {
             assertThat(service.ask(question("m", sentence.repeat(450))).failure()).contains("cut the prompt to 2,050");
@@ -171,13 +171,13 @@ class ChatServiceTest {
                     assertThat(service.ask(question("m", "q")).text()).contains("fine");
                 }
             }
-            assertThat(mock.requests).hasSize(1);
+            assertThat(mock.paid()).hasSize(1);
         }
     }
 
     @Test
     void theKeysOfReleasedCachesStay() throws Exception {
-        try (ChatMock mock = new ChatMock(_ -> "new")) {
+        try (ChatMock mock = new ChatMock(_ -> "401")) {
             String request = mock.url() + "chat/completions{\"model\":\"m\",\"messages\":[{\"role\":\"user\","
                     + "\"content\":\"q\"}],\"max_tokens\":64,\"temperature\":0.0}";
             Files.writeString(folder.resolve("cache.jsonl"), "{\"reply\":\"<think>Hm.</think>old\",\"key\":\""

@@ -26,7 +26,7 @@ class JudgeRewardTest {
         return new JudgeReward(ConfigReader.record(JudgeReward.Settings.class, all), Optional.empty());
     }
 
-    private static RewardInput input(String prompt, String answer) {
+    static RewardInput input(String prompt, String answer) {
         return RewardInput.text(prompt, answer, Map.of("answer", "reference of " + prompt));
     }
 
@@ -115,11 +115,11 @@ class JudgeRewardTest {
             for (int run = 0; run < 2; run++) {
                 try (JudgeReward judge = judge(mock, Map.of("cache", cache.toString()))) {
                     assertThat(judge.score(input("q", "a"))).isEqualTo(Score.of(1.0));
-                    assertThat(judge.spent()).isEqualTo(run == 0 ? 100 : 0);
+                    assertThat(judge.spent()).isEqualTo(run == 0 ? 200 : 100);
                 }
                 Files.writeString(cache, "{\"key\": \"torn", StandardOpenOption.APPEND);
             }
-            assertThat(mock.asked).hasSize(3);
+            assertThat(mock.paid()).hasSize(1);
         }
     }
 
@@ -177,7 +177,8 @@ class JudgeRewardTest {
                     assertThat(verdict.dependsOnOrder()).isTrue();
                 }
             }
-            assertThat(mock.requests).hasSize(2).allMatch(request -> request.path("logprobs").asBoolean());
+            assertThat(mock.paid()).hasSize(2);
+            assertThat(mock.requests).allMatch(request -> request.path("logprobs").asBoolean());
         }
         try (ChatMock mock = new ChatMock(_ -> "A");
                 JudgeReward judge = judge(mock, Map.of("mode", "pairs", "probabilities", true))) {
