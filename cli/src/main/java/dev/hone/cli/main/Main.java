@@ -38,7 +38,6 @@ import dev.hone.cli.quickstart.QuickstartCommand;
 import dev.hone.cli.recipe.RecipeCommand;
 import dev.hone.cli.sweep.SweepCommand;
 import dev.hone.config.Config;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JvmDefaults;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
@@ -110,7 +109,6 @@ public final class Main {
         return run(args, Terminal.of(in, out, err));
     }
 
-    @Internal
     public static int run(List<String> args, Terminal terminal) {
         try {
             int code = dispatch(args, terminal);

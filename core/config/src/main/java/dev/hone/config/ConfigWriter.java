@@ -31,7 +31,6 @@ public final class ConfigWriter {
     public static Map<String, Object> toMap(Record... records) { return toMap(Arrays.asList(records)); }
 
     /** A YAML file that {@link ConfigReader#read} restores. */
-    @Internal
     public static String yaml(Map<String, Object> values) {
         DumpSettings settings = DumpSettings.builder().setSchema(new CoreSchema()).setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setNonPrintableStyle(NonPrintableStyle.ESCAPE).setSplitLines(false).setDereferenceAliases(true)

@@ -18,7 +18,6 @@ public final class Descriptions {
      * @param selection keys by heading; empty for all settings
      * @param chosen keys whose values the command chooses, so that their defaults do not apply
      */
-    @Internal
     public static String help(int width, ConfigReader reader, Map<String, List<String>> selection,
             Collection<String> chosen) {
         Keys keys = reader.described();

@@ -64,7 +64,6 @@ public @interface Setting {
     String others() default "";
 
     /** Whether the value may change when a run resumes, although the rest of its record determines the result. */
-    @Internal
     boolean freeOnResume() default false;
 
     /**
@@ -73,6 +72,5 @@ public @interface Setting {
      * {@code KEY other than A, B} and {@code a run without KEY}. A condition on a key that the method lacks is met.
      * A name in capitals is a fact about the run, which the trainer's {@code UnusedSettings} defines.
      */
-    @Internal
     String[] needs() default {};
 }

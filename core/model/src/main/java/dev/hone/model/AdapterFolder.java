@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubException;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -53,7 +52,6 @@ public final class AdapterFolder {
      * The base inside the adapter's pipeline, if that folder was moved or copied. The configuration has an absolute path,
      * because PEFT resolves others against the working directory. So the end of that path and the fingerprint decide.
      */
-    @Internal
     public static Optional<Path> movedBase(Path folder, String name) {
         Path named = Path.of(name);
         return Stream.of("..", "../..").map(up -> folder.toAbsolutePath().resolve(up).normalize())

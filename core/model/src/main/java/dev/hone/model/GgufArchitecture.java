@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.gguf.GgufFile;
@@ -95,21 +94,19 @@ public enum GgufArchitecture {
         this.traits = Set.of(traits);
     }
 
-    @Internal
     public boolean has(Trait trait) { return traits.contains(trait); }
 
     /** Whether Hone writes and reads GGUF files of a {@code model_type}. */
-    @Internal
     public static boolean exports(String modelType) {
         return Stream.of(values()).anyMatch(each -> each.families.contains(modelType));
     }
 
     /** The architecture for the text side of a model that is exported with its projector. */
-    @Internal
-    public GgufArchitecture withImagePositions() { return this == QWEN2 ? QWEN2VL : this == QWEN3 ? QWEN3VL : this; }
+    public GgufArchitecture withImagePositions() {
+        return this == QWEN2 ? QWEN2VL : this == QWEN3 ? QWEN3VL : this;
+    }
 
     /** The architecture in which a model of this one is written. */
-    @Internal
     public GgufArchitecture simplest(ModelSpec spec) {
         return this == GRANITE_HYBRID && GraniteGguf.isPlain(spec) ? GRANITE : this;
     }
@@ -139,7 +136,6 @@ public enum GgufArchitecture {
     }
 
     /** As {@link #shapeInFile(String, long[])}, also for tensors whose shape depends on the configuration. */
-    @Internal
     public static long[] shapeInFile(String name, long[] shape, HubConfig config) {
         return GraniteGguf.isMatrixInFile(name) ? GraniteGguf.matrix(name, shape[0], config) : shapeInFile(name, shape);
     }
@@ -294,7 +290,6 @@ public enum GgufArchitecture {
     }
 
     /** Whether a tensor belongs to a layer for multi-token prediction, which Hone does not compute. */
-    @Internal
     public boolean isOfPredictionLayer(GgufFile file, String tensor) {
         Matcher block = BLOCK.matcher(tensor);
         return file.metadata().path(title + "." + PREDICTION_LAYERS).asInt(0) > 0 && block.lookingAt()

@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import dev.hone.text.tokenizer.BpeTrainer;
@@ -213,7 +212,6 @@ public final class GgufTokenizer {
     public static ObjectNode keys(Path folder, int rows) { return keys(folder, rows, GgufArchitecture.LLAMA); }
 
     /** For Gemma 4, Ollama reads the merges of a SentencePiece tokenizer instead of its scores. */
-    @Internal
     public static ObjectNode keys(Path folder, int rows, GgufArchitecture architecture) {
         Tokenizer tokenizer = Tokenizer.load(folder);
         Vocabulary vocabulary = tokenizer.vocabulary();

@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.WholeFolder;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.DType;
@@ -34,7 +33,6 @@ public final class HubFolder {
     public static List<String> processorFiles() { return PROCESSOR; }
 
     /** The files with a folder's weights, if it has them only as {@code pytorch_model.bin} or as shards of it. */
-    @Internal
     public static List<Path> pickledWeights(Path folder) {
         Path single = folder.resolve("pytorch_model.bin");
         Path index = folder.resolve("pytorch_model.bin.index.json");

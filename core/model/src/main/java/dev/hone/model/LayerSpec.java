@@ -33,7 +33,6 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      */
     public record SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
             Optional<QueryScale> queryScale, boolean causal, @Internal Optional<Indexer> indexer) implements Mixer {
-        @Internal
         public SelfAttention {}
 
         public SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,

@@ -15,7 +15,6 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         Embedding embedding,
         Multipliers multipliers, Dropout dropout, double initialDeviation) {
     /** The maximum number of devices that can share the heads of every layer. */
-    @Internal
     public int parts() {
         if (architecture instanceof Architecture.EncoderDecoder) { return 1; }
         return layers().stream().flatMap(layer -> layer.mixer().stream()).mapToInt(LayerSpec.Mixer::parts).min()
@@ -50,25 +49,21 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         return List.copyOf(layers);
     }
 
-    @Internal
     public boolean hasExperts(int layer) {
         return feedForward.experts.filter(all -> all.layers.get(layer)).isPresent();
     }
 
     /** The second embedding of each token, if the layers read one. */
-    @Internal
     public Optional<LayerInputs> layerInputs() {
         return architecture instanceof Architecture.Mixed mixed ? mixed.inputs : Optional.empty();
     }
 
     /** Empty for a model with one residual stream. */
-    @Internal
     public Optional<Streams> streams() {
         return architecture instanceof Architecture.Mixed mixed ? mixed.streams : Optional.empty();
     }
 
     /** The smallest shape that holds the key heads of any layer. */
-    @Internal
     public AttentionShape widestHeads() {
         int keyHeads = attention.keyHeads;
         int headSize = attention.headSize;
@@ -93,7 +88,6 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          */
         record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs, // beside the hidden states
                 @Internal Optional<Streams> streams) implements Architecture {
-            @Internal
             public Mixed { layers = List.copyOf(layers); }
 
             public Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) {

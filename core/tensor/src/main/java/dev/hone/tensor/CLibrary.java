@@ -1,7 +1,6 @@
 package dev.hone.tensor;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.system.NativeFunctions;
 import dev.hone.tensor.system.Platform;
 
@@ -77,7 +76,6 @@ public final class CLibrary {
     public static void giveBack(MemorySegment mapped) { advise(mapped, DONT_NEED); }
 
     /** Asks for pages of 2 MiB for memory that will be filled completely. They are faster to fill and to read. */
-    @Internal
     public static void preferHugePages(MemorySegment memory) {
         if (memory.byteSize() > 2 << 20) { advise(memory, HUGE_PAGE); }
     }

@@ -3,7 +3,6 @@ package dev.hone.tensor;
 import module java.base;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
-import dev.hone.config.Internal;
 import dev.hone.tensor.system.Processor;
 import java.lang.management.ManagementFactory;
 
@@ -24,7 +23,6 @@ public record Capability(String kernels, boolean bf16, String reason) {
     private static final int AMPERE = 8;
 
     /** Whether float16 is the only narrow type with fast matrix products, as on a T4. */
-    @Internal
     public boolean onlyFp16() { return !bf16 && kernels.startsWith("CUDA"); }
 
     /** The capability of a device of this machine. */

@@ -1,7 +1,6 @@
 package dev.hone.tensor;
 
 import module java.base;
-import dev.hone.config.Internal;
 
 /** A faster way to compute on a GPU. Each has an alternative in plain ops, and the self-check can switch it off. */
 public enum FastPath {
@@ -30,7 +29,6 @@ public enum FastPath {
     public String label() { return label; }
 
     /** The paths that need a {@link CudaModule}. */
-    @Internal
     public static Set<FastPath> compiled() { return EnumSet.range(CROSS_ENTROPY, ADAM_8BIT); }
 
     /** The paths that a device uses. */

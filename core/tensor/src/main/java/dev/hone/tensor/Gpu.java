@@ -1,7 +1,6 @@
 package dev.hone.tensor;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.tensor.system.SystemFiles;
 import org.bytedeco.javacpp.Loader;
@@ -85,7 +84,6 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     }
 
     /** Whether a GPU is in exclusive-process mode. A process that has used it then blocks it until that process ends. */
-    @Internal
     public static boolean isExclusive() { return IntStream.range(0, count()).anyMatch(CudaDriver::isExclusive); }
 
     /** Empty if a GPU can be used, or if the machine has no GPU and no native libraries for it. */
@@ -146,20 +144,17 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     public static int count() { return CudaDriver.devices(); }
 
     /** Returns the unused blocks of a GPU to the driver. libtorch cannot do that when a capture needs them. */
-    @Internal
     public static void releaseMemory(Device device) {
         if (device.kind() == Device.Kind.CUDA) { CudaDriver.emptyCache(); }
     }
 
     /** The product name, the compute capability and the memory of a GPU. */
-    @Internal
     public static String describe(Device gpu) {
         return String.format(Locale.ROOT, "%s, compute capability %s, %.1f GiB", CudaDriver.name(gpu.index()),
                 CudaDriver.computeCapability(gpu.index()), CudaDriver.memory(gpu.index()) / (double) (1L << 30));
     }
 
     /** The version of NVIDIA's kernel module, such as 580.82.07; empty if the system does not show it. */
-    @Internal
     public static Optional<String> driverRelease() {
         return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(SystemFiles.text(DRIVER_FILE)).results()
                 .findFirst()
@@ -167,13 +162,11 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     }
 
     /** The source of the CUDA libraries in use: Maven artifacts, or the user's files. */
-    @Internal
     public static String librarySource() {
         return Engine.build().unpacks() ? "from Maven artifacts" : "from pip or a toolkit";
     }
 
     /** Bytes of a GPU that all processes have reserved, with libtorch's cache. Any thread can call it during a run. */
-    @Internal
     public static long memoryReserved(Device gpu) {
         synchronized (CudaGraph.CAPTURE) {
             return CudaDriver.memory(gpu.index()) - CudaDriver.memoryUnreserved(gpu.index());

@@ -1,7 +1,6 @@
 package dev.hone.tensor;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.system.JvmOptions;
 import dev.hone.tensor.system.Processor;
 import dev.hone.tensor.system.SystemFacts;
@@ -68,7 +67,6 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
     public static long peakResident() { return SystemFacts.current().resident().peak(); }
 
     /** Bytes that this process can still fill before the system ends it, with swap space. Unlimited if unknown. */
-    @Internal
     public static long memoryLeft() { return SystemFacts.current().memory().left(); }
 
     private static long memory() { return SystemFacts.current().memory().total(); }

@@ -1,7 +1,6 @@
 package dev.hone.objective;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Segments;
 
@@ -103,7 +102,6 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
     }
 
     /** Adds {@value #APPROXIMATE_KL}, ½·mean (log π − log π_old)², unless the metrics have it. */
-    @Internal
     public Metrics withApproximateKl(Metrics metrics) {
         return metrics.has(APPROXIMATE_KL)
                 ? metrics

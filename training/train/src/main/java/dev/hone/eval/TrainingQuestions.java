@@ -2,7 +2,6 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.ConfigException;
-import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.settings.ComparisonSettings;
@@ -16,7 +15,6 @@ public final class TrainingQuestions {
             "judge_url", "eval_judge_url", "judge_name", "eval_judge_name", "judge_token_env", "eval_judge_token_env");
 
     /** The evaluator of a run, if its settings name questions. */
-    @Internal
     public static Optional<Evaluator> find(JobSettings settings, Consumer<String> messages) {
         return settings.find(ComparisonSettings.Questions.class).filter(each -> !each.evalQuestions().isEmpty())
                 .map(_ -> new TrainingQuestions().create(settings, messages));

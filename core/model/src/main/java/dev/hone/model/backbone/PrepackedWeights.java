@@ -1,7 +1,6 @@
 package dev.hone.model.backbone;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.layer.Linear;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
@@ -65,7 +64,6 @@ public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implement
     }
 
     /** Also packs the factors of the active LoRA adapter, which must then not change either. Returns this object. */
-    @Internal
     public PrepackedWeights withAdapter() {
         copied.forEach(Linear::layOutAdapter);
         return this;

@@ -1,7 +1,6 @@
 package dev.hone.model.family;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
@@ -211,7 +210,6 @@ public final class Families {
     public static Set<String> decoders() { return DECODERS.keySet(); }
 
     /** Whether a model's activations stay within the range of float16. False if that is unknown. */
-    @Internal
     public static boolean fitsFp16(HubConfig config) {
         return config.wrapper().isEmpty() && config.text("model_type").filter(FP16::contains).isPresent();
     }

@@ -1,7 +1,6 @@
 package dev.hone.model.head;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Activity;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
@@ -42,7 +41,6 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     }
 
     /** Gives the active {@link ScoreCache} the raw scores of all sequences of some rows, [sequences, labels]. */
-    @Internal
     public static void cache(RewardModel model, List<Example> rows, Tensor scores) {
         ScoreCache.current().ifPresent(
                 cache -> cache.put(model, rows.stream().flatMap(Example::sequences).toList(), byRow(scores)));
@@ -66,7 +64,6 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     }
 
     /** The position at which the answer begins, if the score can depend on it; otherwise 0. */
-    @Internal
     public static int answerStart(RewardModel model, Encoded row) {
         if (model.sharesAcrossRows(false)) { return 0; }
         return IntStream.range(0, row.length()).filter(i -> row.weight()[i] != 0).findFirst().orElse(row.length());
@@ -77,7 +74,6 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     }
 
     /** For each row, the input of the head's output layer. */
-    @Internal
     public List<float[]> features(List<Encoded> rows) {
         return sharing().read(rows, microbatchTokens, batch -> {
             try (Scope scope = Scope.open()) {

@@ -1,7 +1,6 @@
 package dev.hone.model.head;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -62,7 +61,6 @@ public final class ScoreConfig {
     }
 
     /** Whether a folder contains a model or an adapter with a score head. */
-    @Internal
     public static boolean isIn(Path folder) {
         return AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : scores(HubConfig.read(folder));
     }
@@ -79,7 +77,6 @@ public final class ScoreConfig {
     static boolean readsPairs(HubConfig config) { return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has); }
 
     /** The configuration that a model gets with the usual head of a reward model. */
-    @Internal
     public static ObjectNode withOneScore(HubConfig config) {
         return saved(config, 1, Pooling.usual(config), OptionalInt.empty(), ScoreMeaning.LABELS, Optional.empty(),
                 false);
@@ -128,7 +125,6 @@ public final class ScoreConfig {
     }
 
     /** Whether the model normalises the mean of its tokens. */
-    @Internal
     public static boolean normalisesMean(HubConfig config) { return config.flag(NORMALISED_MEAN, false); }
 
     /** Whether the model has role embeddings for prompt and answer. */
@@ -158,7 +154,6 @@ public final class ScoreConfig {
     }
 
     /** A warning if transformers cannot open a reward model of this family with its trained head. */
-    @Internal
     public static Optional<String> transformersWarning(HubConfig config) {
         String type = config.modelType();
         if (!WITHOUT_CLASS.contains(type) && !config.flag("is_encoder_decoder", false)) { return Optional.empty(); }

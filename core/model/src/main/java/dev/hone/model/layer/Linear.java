@@ -1,7 +1,6 @@
 package dev.hone.model.layer;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.layer.ParameterSource.Part;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.tensor.DType;
@@ -52,7 +51,6 @@ public final class Linear {
         Stream<Parameter> parameters();
 
         /** A copy of its factors, if it only adds their product to the projection's. The caller owns it. */
-        @Internal
         default Optional<PackedFactors> packed() { return Optional.empty(); }
     }
 
@@ -133,18 +131,15 @@ public final class Linear {
     }
 
     /** As {@link #layoutBytes()}, for a number of weights that are quantised, or dense and not packed. */
-    @Internal
     public static long layoutBytes(long weights, boolean quantised, DType dtype, Device device) {
         if (device.isCpu()) { return quantised ? 0 : weights * dtype.bytes(); }
         return quantised ? weights * CODE_LAYOUT_BYTES : 0;
     }
 
     /** Whether the matrix is packed, so that generation needs no copy of it. */
-    @Internal
     public boolean isPacked() { return withPacked(packed -> packed).isPresent(); }
 
     /** Whether a product with this many rows needs no op of libtorch. */
-    @Internal
     public boolean multipliesPacked(int rows) {
         return (adapter.isEmpty() || factors(rows).isPresent())
                 && prepacked.map(copy -> copy.multipliesPacked(rows)).orElseGet(this::isPacked);
@@ -182,7 +177,6 @@ public final class Linear {
     }
 
     /** After {@link #layOut} on a CPU: packs the active adapter. It must not change until {@link #forgetLayout}. */
-    @Internal
     public void layOutAdapter() {
         if (!isLaidOut() || denseCopy().isPresent() || packedAdapter.isPresent()) { return; }
         packedAdapter = adapter.flatMap(active -> active.packed().map(factors -> new PackedAdapter(active, factors)));

@@ -1,7 +1,6 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
@@ -227,7 +226,6 @@ public final class ChatProtocol {
     }
 
     /** The constraint of a format, for completions that do not pass through this class. */
-    @Internal
     public LogitsProcessor constraint(TextFormat format) {
         return new GrammarConstraint(constraints.of(Optional.of(format)).grammar().orElseThrow());
     }

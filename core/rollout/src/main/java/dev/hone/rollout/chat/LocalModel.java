@@ -325,10 +325,10 @@ public class LocalModel implements AutoCloseable {
 
     /**
      * Answers with a value of a type. Decoding is constrained to the type, and greedy unless the request has a
-     * temperature. If the answer does not end, the model answers again with shorter strings and lists.
+     * temperature.
      *
      * @throws dev.hone.config.ConfigException if the type {@linkplain AnswerType cannot be described}
-     * @throws DataException if a constructor refuses the values, or if no answer fits the length limit
+     * @throws DataException if a constructor refuses the values, or if the answer exceeds the length limit
      */
     public <T> T answer(ChatRequest request, Class<T> type) { return answers(List.of(request), type).getFirst(); }
 

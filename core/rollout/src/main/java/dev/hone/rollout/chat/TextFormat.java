@@ -1,13 +1,11 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
-import dev.hone.config.Internal;
 import tools.jackson.databind.JsonNode;
 
 /** Restricts a reply to certain texts. A reply that reaches its length limit is only the beginning of such a text. */
 public sealed interface TextFormat {
     /** The format of a typed answer: the bare text for a schema that only lists strings, otherwise JSON. */
-    @Internal
     static TextFormat ofAnswer(JsonNode schema) {
         return schema.path("enum").isArray() && schema.get("enum").valueStream().allMatch(JsonNode::isString)
                 ? new Choice(schema.get("enum").valueStream().map(JsonNode::asString).toList())

@@ -1,7 +1,6 @@
 package dev.hone.rollout.sampling;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.rollout.sampling.Sampler.Choice;
 import dev.hone.rollout.sampling.Sampler.Question;
 import dev.hone.tensor.DType;
@@ -45,7 +44,6 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     }
 
     /** @param offsets for each row, the values that {@link Penalties} add to its scores */
-    @Internal
     public List<Optional<Choice>> tryChoose(Tensor scores, List<Question> questions,
             List<Map<Integer, Double>> offsets) {
         try (Scope scope = Scope.open()) {

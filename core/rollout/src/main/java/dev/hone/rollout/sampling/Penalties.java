@@ -1,7 +1,6 @@
 package dev.hone.rollout.sampling;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -43,7 +42,6 @@ public record Penalties(double frequency, double presence, Map<Integer, Double> 
     }
 
     /** The penalties of a processor that does nothing else. */
-    @Internal
     public static Optional<Penalties> of(LogitsProcessor processor) {
         return processor instanceof Penalised penalised && penalised.constraint == LogitsProcessor.NONE
                 ? Optional.of(penalised.penalties)
@@ -51,7 +49,6 @@ public record Penalties(double frequency, double presence, Map<Integer, Double> 
     }
 
     /** The value that is added to each changed score after a completion, by token id. */
-    @Internal
     public Map<Integer, Double> offsets(int[] completion) {
         Map<Integer, Double> offsets = new HashMap<>(bias);
         BitSet seen = new BitSet();

@@ -1,7 +1,6 @@
 package dev.hone.tensor.collective;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Gpu;
@@ -232,7 +231,6 @@ public final class ProcessGroup implements Collective {
     @Override public int gpuSharers() { return sharers; }
 
     /** The ranks of this host that run on the same processors, with this one. Slurm can give each rank its own. */
-    @Internal
     public int coreSharers() { return coreSharers; }
 
     @Override public InetAddress address() { return address; }
@@ -361,7 +359,6 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Elements for each rank in one transfer. */
-    @Internal
     public static long round(int ranks) { return Math.min(ROUND, ROUNDS / ranks); }
 
     /** Bytes that a rank sends and receives at a time when it transfers float32 data in several rounds. */

@@ -1,7 +1,6 @@
 package dev.hone.tensor.collective;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -61,7 +60,6 @@ public final class TensorServer implements AutoCloseable {
      * Makes this thread's reads into a GPU use NCCL, if all ranks can. Other reads go through main memory. All ranks
      * call this together.
      */
-    @Internal
     public void connect(Device device) {
         if (device.kind() != Device.Kind.CUDA || !(ranks instanceof ProcessGroup group)) { return; }
         gpus = group.connectPairs(device);

@@ -3,7 +3,6 @@ package dev.hone.tensor.gguf;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Closeables;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
@@ -134,7 +133,6 @@ public final class GgufFile implements AutoCloseable {
     public static GgufFile open(Path path) { return open(path, true); }
 
     /** As {@link #open(Path)}, without the lists of the tokenizer, which are most of the header. */
-    @Internal
     public static GgufFile openWeights(Path path) { return open(path, false); }
 
     private static GgufFile open(Path path, boolean withTokens) {

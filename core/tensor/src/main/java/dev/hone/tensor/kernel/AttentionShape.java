@@ -1,7 +1,6 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.Tensor;
 
 /**
@@ -38,7 +37,6 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
         boolean linear() { return cap == 0 && slopes.isEmpty() && !sinks; }
 
         /** Returns whether libtorch's attention with a mask can compute these scores. */
-        @Internal
         public boolean fuses() { return cap == 0 && !sinks; }
 
         Tensor capped(Tensor scores) { return cap == 0 ? scores : scores.mul(1 / cap).tanh().mul(cap); }

@@ -10,7 +10,6 @@ import static dev.hone.tensor.safetensors.SafetensorsFile.METADATA;
 import static dev.hone.tensor.safetensors.SafetensorsFile.SINGLE;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
 import tools.jackson.core.JsonGenerator;
@@ -84,7 +83,6 @@ public final class SafetensorsWriter {
     }
 
     /** Like {@link #writeModel}, but faster: SHA-256 can take longer than the writing. */
-    @Internal
     public static void writeModelWithoutDigests(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
         writeShards(folder, entries, shardBytes, false);
     }

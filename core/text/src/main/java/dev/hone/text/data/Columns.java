@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
@@ -60,7 +59,6 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     public Columns withSystem(String column) { return new Columns(demonstrations, parts, column); }
 
     /** Adds the values of the setting {@code rating_scale}, by column. */
-    @Internal
     public Columns withScales(Map<String, String> scales) {
         Map<String, String> all = new TreeMap<>(parts);
         scales.forEach((column, scale) -> all.put(SCALE + column, scale));
@@ -73,7 +71,6 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     }
 
     /** The parts without the scales. */
-    @Internal
     public Map<String, String> roles() {
         Map<String, String> roles = new LinkedHashMap<>(parts);
         roles.keySet().removeIf(part -> part.startsWith(SCALE));
@@ -81,7 +78,6 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     }
 
     /** Whether a column of this name would be read as a part of a preference pair or of its prompt. */
-    @Internal
     public static boolean belongsToPair(String column) {
         return Part.english(column).matches("(.*_)?(chosen|rejected)(_.*)?") || ImageColumns.USUAL.contains(column)
                 || Stream.of(Part.MESSAGES, Part.SYSTEM, Part.TOOLS, Part.HISTORY, Part.TASK, Part.MATERIAL,

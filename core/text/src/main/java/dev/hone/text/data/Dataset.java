@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DatasetReader.Mode;
@@ -44,13 +43,11 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
     }
 
     /** Like {@link #read}, but each rating and vote of a table stays a sample. */
-    @Internal
     public static Dataset readEach(List<String> inputs, ReadOptions options) {
         return new DatasetReader(options, Mode.EACH).read(inputs);
     }
 
     /** Reads pairs and lists like {@link #read}. A single rated answer stays a sample, with its label or score. */
-    @Internal
     public static Dataset readJudgements(List<String> inputs, ReadOptions options) {
         return new DatasetReader(options.withKind(DataKind.PREFERENCES), Mode.UNPAIRED).read(inputs);
     }

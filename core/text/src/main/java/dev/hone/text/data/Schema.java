@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.Rating;
 import dev.hone.text.data.rating.RatingNames;
@@ -73,7 +72,6 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     }
 
     /** How many judgements were read, combined, contradictory and unused; empty for rows without ratings and votes. */
-    @Internal
     public Optional<String> feedback() { return entries(FEEDBACK).findFirst(); }
 
     Schema withRatings(List<Rating> ratings, List<String> examples) {
@@ -84,17 +82,14 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     }
 
     /** The meaning of each column with ratings. */
-    @Internal
     public List<Rating> ratings() {
         return entries(RATING).map(json -> JsonText.MAPPER.readValue(json, Rating.class)).toList();
     }
 
     /** The meaning of the scores of the samples. */
-    @Internal
     public Optional<Rating> scale() { return Rating.ofScores(ratings()); }
 
     /** A line for each of the {@link #ratings}, with a good and a bad example from the rows. */
-    @Internal
     public List<String> describeRatings() { return entries(EXAMPLES).toList(); }
 
     private Stream<String> entries(String prefix) {
@@ -106,14 +101,12 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     }
 
     /** Marks a column as used, because another part of a run reads it. */
-    @Internal
     public Schema withUsed(String column) {
         List<String> rest = unused.stream().filter(name -> !Part.normal(name).equals(Part.normal(column))).toList();
         return new Schema(shape, fields, rest, dialogues, others, prompt, notes, warnings);
     }
 
     /** Whether some files have different columns. */
-    @Internal
     public boolean hasOtherFiles() { return otherFiles().findAny().isPresent(); }
 
     /** The column that rates a single answer. */

@@ -1,7 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.ColumnNames;
@@ -86,7 +85,6 @@ public final class SchemaDetector {
      *
      * @throws DataException with the problem of the first way
      */
-    @Internal
     public static void requireAny(List<String> inputs, List<ReadOptions> readings) {
         List<DataException> problems = new ArrayList<>();
         for (ReadOptions options : readings) {

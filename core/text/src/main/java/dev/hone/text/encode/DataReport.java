@@ -1,7 +1,6 @@
 package dev.hone.text.encode;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.text.Image;
 import dev.hone.text.data.DataKind;
@@ -96,7 +95,6 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
     }
 
     /** Removes a column from the unused ones, and from their warning. */
-    @Internal
     public DataReport withUsed(String column) {
         Schema used = schema.withUsed(column);
         String outdated = schema.unusedColumns().orElse("");

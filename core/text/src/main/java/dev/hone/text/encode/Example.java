@@ -1,7 +1,6 @@
 package dev.hone.text.encode;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.data.Label;
 import dev.hone.text.tokenizer.TokenSet;
 
@@ -109,7 +108,6 @@ public record Example(Packed packed, int promptLength, Map<Label, List<Double>> 
     public Encoded sequence(int answer) { return packed.sequence(answer); }
 
     /** The {@link #sequence} of each answer. */
-    @Internal
     public Stream<Encoded> sequences() { return IntStream.range(0, packed.sequences()).mapToObj(this::sequence); }
 
     /** The tokens of an answer, without the prompt. */

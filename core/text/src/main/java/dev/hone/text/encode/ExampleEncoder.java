@@ -1,7 +1,6 @@
 package dev.hone.text.encode;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.decision.LongTexts;
 import dev.hone.decision.ReasoningFilter;
@@ -79,14 +78,12 @@ public final class ExampleEncoder {
     }
 
     /** For a model with a score head, which reads a conversation as the template writes it and never gets a prompt. */
-    @Internal
     public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options,
             ScorerInput input) {
         return forScores(tokenizer, template, options, input, _ -> {});
     }
 
     /** @param observer sees each row, possibly on several threads */
-    @Internal
     public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options,
             ScorerInput input, Consumer<Sample> observer) {
         return new ExampleEncoder(tokenizer, template.filter(_ -> input.format() == ScorerInput.Format.TEMPLATE)
@@ -187,13 +184,11 @@ public final class ExampleEncoder {
     }
 
     /** A row with only the reasoning that the model reads, and with its calls in fields. It gives the same tokens. */
-    @Internal
     public Sample scored(Sample row) {
         return form(row).map(each -> each.separated(plainTurns.apply(row))).orElse(row);
     }
 
     /** The change that {@link #scored} makes to the text of an answer. */
-    @Internal
     public ReasoningFilter reasoning() { return form.map(ScorerAnswers::reasoning).orElse(ReasoningFilter.NONE); }
 
     private Encoded weighted(Sample sample, boolean among) {

@@ -1,7 +1,6 @@
 package dev.hone.text.encode;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -27,7 +26,6 @@ public final class PromptEncoder {
     }
 
     /** @param positions the model's context length; prompts far beyond it are refused before they are tokenized */
-    @Internal
     public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template, int positions) {
         this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
                 new PlainTokens(tokenizer), true), positions, UnaryOperator.identity());

@@ -1,7 +1,6 @@
 package dev.hone.text.template;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.TemplateException;
@@ -45,7 +44,6 @@ public interface ConversationRenderer {
     default ReplyFrame replyFrame() { return ReplyFrame.of(this); }
 
     /** The format in which replies have their reasoning and tool calls. */
-    @Internal
     default ReplyFormat replyFormat() { return ReplyFormat.DEFAULT; }
 
     /**

@@ -1,7 +1,6 @@
 package dev.hone.text.template;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.decision.ReasoningFilter;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
@@ -66,14 +65,12 @@ public final class ReplyFormat {
     ReasoningMarks reasoning() { return reasoning; }
 
     /** Also knows the tags of other model families, because a reward model reads the answers of other models. */
-    @Internal
     public ReasoningFilter reasoningFilter(boolean keeps) {
         return new ReasoningFilter(Stream.concat(reasoning.tags().stream(), ReasoningMarks.KNOWN.stream()).distinct()
                 .map(pair -> List.of(pair.open(), pair.close())).toList(), keeps);
     }
 
     /** Reads the calls in an answer whose tools are unknown. Only marks that ordinary text lacks begin a call. */
-    @Internal
     public ReplyParts readAnyCalls(String answer) {
         List<CallFormat> marked = calls.stream().filter(format -> format.reserved() && !format.isBare()).toList();
         CallReader.Result read = new CallReader(marked, Map.of(), valid).read(answer, true);
@@ -118,7 +115,6 @@ public final class ReplyFormat {
      * @param prompt the rendered prompt or its end
      * @param reply with its marks
      */
-    @Internal
     public Optional<String> reasoningEnd(String prompt, String reply) {
         ReplyParser parser = parser(prompt, List.of());
         parser.add(reply);

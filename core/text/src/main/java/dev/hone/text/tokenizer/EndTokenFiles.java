@@ -1,7 +1,6 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
-import dev.hone.config.Internal;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -48,7 +47,6 @@ public final class EndTokenFiles {
     }
 
     /** Gives an adapter's folder the end tokens in its base's {@code config.json}, unless it names some. */
-    @Internal
     public static void inherit(Path adapter, List<Integer> ofBase) {
         Path generation = adapter.resolve("generation_config.json");
         if (!ids(generation).isEmpty()) { return; }
@@ -56,7 +54,6 @@ public final class EndTokenFiles {
     }
 
     /** Writes the end token that an adapter has added to those of its base into the merged model's {@code config.json}. */
-    @Internal
     public static void merge(Path base, Path merged) {
         List<Integer> known = Stream.of("generation_config.json", "config.json")
                 .flatMap(name -> ids(base.resolve(name)).stream()).toList();

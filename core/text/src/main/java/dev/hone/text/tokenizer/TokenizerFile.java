@@ -1,7 +1,6 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
@@ -38,7 +37,6 @@ public final class TokenizerFile {
      * Completes the copy of a tokenizer that has only a SentencePiece model with its {@code tokenizer.json}. Other
      * programs and later versions of Hone then get the same tokens. Skips other tokenizers.
      */
-    @Internal
     public static void convertSentencePiece(Path from, Path copy) {
         if (Tokenizer.file(from).filter(SlowTokenizer::isConverted).isEmpty()) { return; }
         byte[] converted = Tokenizer.json(from);

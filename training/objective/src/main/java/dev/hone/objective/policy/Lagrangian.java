@@ -2,7 +2,6 @@ package dev.hone.objective.policy;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Estimate;
@@ -73,7 +72,6 @@ public record Lagrangian(
          *
          * @param deviation standard deviation of the costs; if it is 0, only the sign of the excess counts
          */
-        @Internal
         public Multiplier afterStandardised(double deviation, double[] episodeCosts) {
             double least = Math.log(Math.min(LEAST_LAMBDA, settings.lambdaInit));
             return updated(episodeCosts, excess -> {
@@ -95,7 +93,6 @@ public record Lagrangian(
         }
 
         /** @param scale converts the advantages of the costs to the unit of the rewards */
-        @Internal
         public Estimates estimate(Gae gae, Experience rewards, Experience costs, double scale) {
             Estimate rewardEstimate = gae.unwhitened().of(rewards);
             Estimate caused = gae.unwhitened().of(costs);

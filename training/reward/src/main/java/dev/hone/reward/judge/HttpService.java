@@ -2,7 +2,6 @@ package dev.hone.reward.judge;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Http;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -141,7 +140,6 @@ public final class HttpService implements AutoCloseable {
     public Reply post(byte[] body) throws InterruptedException { return reply(exchange(body)); }
 
     /** Like {@link #post(byte[])}, with the status and the body of a failure. */
-    @Internal
     public ServiceResponse exchange(byte[] body) throws InterruptedException {
         AtomicBoolean announces = new AtomicBoolean();
         try {

@@ -1,7 +1,6 @@
 package dev.hone.eval.statistics;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /** Estimates from a sample of questions: mean, standard error and intervals. */
@@ -65,7 +64,6 @@ public final class Sample {
                 : FEWEST[below] + (events - below) * (FEWEST[below + 1] - FEWEST[below]);
     }
 
-    @Internal
     public static boolean rightOrWrong(double[] values) {
         return Arrays.stream(values).allMatch(value -> value == 0 || value == 1);
     }

@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 
@@ -21,7 +20,6 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
     }
 
     /** Like {@link #steps}, with the checkpoints whose files are still being moved. */
-    @Internal
     public List<Long> allSteps() {
         return names().stream().map(RunFiles::step).filter(step -> step.isPresent())
                 .map(step -> step.getAsLong()).sorted(Comparator.reverseOrder()).toList();

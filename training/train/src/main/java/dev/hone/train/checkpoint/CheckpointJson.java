@@ -2,7 +2,6 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import dev.hone.config.Internal;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -41,7 +40,6 @@ public final class CheckpointJson {
     }
 
     /** Reads a file that a run can do without; empty if it is missing or does not fit the type. */
-    @Internal
     public static <R extends Record> Optional<R> readIfValid(Path file, Class<R> type) {
         try {
             return Optional.ofNullable(MAPPER.readValue(Files.readAllBytes(file), type));

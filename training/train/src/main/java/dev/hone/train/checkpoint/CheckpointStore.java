@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
@@ -104,13 +103,8 @@ public final class CheckpointStore implements AutoCloseable {
         return new CheckpointStore(new CheckpointFolder(folder, warnings), keepLast, tensorFiles, true, parts);
     }
 
-    /** Opens the store read-only. Another process writes the checkpoints. */
-    public static CheckpointStore reading(Path folder, Consumer<String> warnings) {
-        return reading(folder, warnings, Collective.ALONE);
-    }
-
     /**
-     * Like {@link #reading(Path, Consumer)}, for a rank that adds its part of the optimizer state to each checkpoint.
+     * Opens the store of another process, for a rank that adds its part of the optimizer state to each checkpoint.
      */
     public static CheckpointStore reading(Path folder, Consumer<String> warnings, Collective ranks) {
         return new CheckpointStore(new CheckpointFolder(folder, warnings), 1, SafetensorsWriter::write,
@@ -118,7 +112,6 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /** Sets the layout of later checkpoints. By default the weights are written as they are given. */
-    @Internal
     public void layout(Layout chosen) { layout = chosen; }
 
     /** Sets the function through which each checkpoint passes when it is opened. */

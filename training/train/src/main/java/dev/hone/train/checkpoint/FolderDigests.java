@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 
@@ -30,13 +29,11 @@ public final class FolderDigests {
     }
 
     /** Like {@link #of}, but from checksums. Without instructions for SHA-256, these are over ten times as fast. */
-    @Internal
     public static String checksum(Path folder) {
         return combine(folder.toAbsolutePath().normalize(), FolderDigests::fileChecksum);
     }
 
     /** The checksums of a file's chunks. */
-    @Internal
     public static String fileChecksum(Path file) { return digests(file, false).checksums(); }
 
     private static String combine(Path folder, Function<Path, String> ofFile) {

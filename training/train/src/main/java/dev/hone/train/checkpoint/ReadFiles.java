@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Described;
-import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
@@ -68,7 +67,6 @@ public final class ReadFiles {
      *
      * @param written the names of these folders in {@code out}
      */
-    @Internal
     public static Optional<Problem> modelInside(String key, String model, Path out, Collection<String> written) {
         List<Path> folders = written.stream().map(out::resolve).filter(Files::exists).map(ReadFiles::real).toList();
         return read("model", model).flatMap(file -> folders.stream().filter(file::startsWith)).findFirst()

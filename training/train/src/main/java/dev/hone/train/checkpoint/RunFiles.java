@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.hub.ModelFolder;
 
@@ -56,7 +55,6 @@ public final class RunFiles {
     public static void replace(Path path, byte[] content) { AtomicFiles.replace(path, content); }
 
     /** Deletes a file if it exists. */
-    @Internal
     public static void remove(Path file) { AtomicFiles.writing(file, () -> Files.deleteIfExists(file)); }
 
     /** Writes and syncs a new file. */

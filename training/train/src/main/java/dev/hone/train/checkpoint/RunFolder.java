@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
@@ -49,7 +48,6 @@ public record RunFolder(Path root) {
     }
 
     /** @param reason why the ranks need the folder */
-    @Internal
     public void requireShared(Collective ranks, String reason, String remedy) {
         try {
             Path probe = Files.createTempFile(root, ".probe", "");
@@ -85,11 +83,9 @@ public record RunFolder(Path root) {
     Path results() { return root.resolve("results.cache"); }
 
     /** Digests of the prompts that the model has learned. */
-    @Internal
     public Path trainedPrompts() { return root.resolve("trained-prompts.bin"); }
 
     /** The answers that the run rehearses. */
-    @Internal
     public Path rehearsedAnswers() { return root.resolve("rehearsed-answers.json"); }
 
     public Path warnings() { return root.resolve("warnings.jsonl"); }
@@ -157,7 +153,6 @@ public record RunFolder(Path root) {
     }
 
     /** Lets a writer fill a temporary folder, and returns the content of its files by name. */
-    @Internal
     public Map<String, byte[]> capture(Consumer<Path> writer) {
         Path staging = RunFiles.temporary(root.resolve("model"));
         RunFiles.createFolder(staging);
@@ -193,7 +188,6 @@ public record RunFolder(Path root) {
     }
 
     /** Removes the weights that were kept for the case of a collapse. */
-    @Internal
     public void removeHealthy() {
         AtomicFiles.writing(root.resolve(HEALTHY), () -> {
             for (String name : List.of(HEALTHY, HEALTHY + ADAPTER)) { remove(root.resolve(name), ModelFolder::isPart); }
@@ -222,7 +216,6 @@ public record RunFolder(Path root) {
      * Finishes the moves of killed processes, and removes their incomplete files. The caller must hold the folder's
      * lock, because another process could still be writing them.
      */
-    @Internal
     public void clearLeftovers(Consumer<String> warnings) {
         FolderMove.pendingIn(root).forEach(move -> AtomicFiles.writing(move.target(), move::finish));
         new FolderTrial(root).clearLeftovers();

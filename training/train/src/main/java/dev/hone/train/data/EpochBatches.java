@@ -1,7 +1,6 @@
 package dev.hone.train.data;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.tensor.collective.Collective;
@@ -84,7 +83,6 @@ public final class EpochBatches implements BatchSource {
     }
 
     /** Divides the indices of rows into groups with the same prompt. A row without a prompt stays alone. */
-    @Internal
     public static List<List<Integer>> promptGroups(List<Example> rows, int[] drawn, int rowsPerPrompt) {
         List<List<Integer>> groups = new ArrayList<>();
         Map<Integer, List<Integer>> open = new HashMap<>(); // a collision only joins two groups

@@ -2,7 +2,6 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
@@ -85,21 +84,18 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     }
 
     /** Loads texts with named classes. */
-    @Internal
     public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
         return load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
                 Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input()));
     }
 
     /** Loads rows for a model with a score head; see {@link ExampleEncoder#forScores}. */
-    @Internal
     public static TrainingData forScores(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads, ScorerInput input) {
         return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input));
     }
 
     /** How the rows were read, in one line. */
-    @Internal
     public String describe(Schema columns) {
         return columns.describe() + columns.feedback().map("; "::concat).orElse("")
                 + columns.describeRatings().stream().map("; "::concat).collect(Collectors.joining())

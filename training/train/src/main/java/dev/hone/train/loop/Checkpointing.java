@@ -1,7 +1,6 @@
 package dev.hone.train.loop;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.CheckpointWeights;
 import dev.hone.model.adapter.LoraSpec;
@@ -209,7 +208,6 @@ public final class Checkpointing implements AutoCloseable {
     public Optional<CheckpointState> best() { return store.best().map(this::restoreAndClose); }
 
     /** Loads the weights of a model or an adapter that this run has saved. All other state stays. */
-    @Internal
     public void restoreWeights(Path folder) {
         try (CheckpointWeights stored = new CheckpointWeights(policy, folder)) {
             weights(stored);

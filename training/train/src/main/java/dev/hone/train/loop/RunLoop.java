@@ -1,7 +1,6 @@
 package dev.hone.train.loop;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Activity;
 import dev.hone.config.io.Notice;
 import dev.hone.tensor.collective.Collective;
@@ -72,7 +71,6 @@ public final class RunLoop {
         ROLLED_BACK;
 
         /** Whether the run has done all the steps that it should. */
-        @Internal
         public boolean isComplete() { return this == FINISHED || this == EARLY_STOPPED; }
     }
 

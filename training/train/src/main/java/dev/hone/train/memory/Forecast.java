@@ -2,7 +2,6 @@ package dev.hone.train.memory;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.TokenHead;
@@ -179,7 +178,6 @@ public final class Forecast {
     }
 
     /** The sizes of a checkpoint and of the saved models. */
-    @Internal
     public DiskNeed disk() {
         JobSettings settings = plan.settings();
         double checkpoint = 0;

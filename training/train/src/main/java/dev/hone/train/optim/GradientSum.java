@@ -1,7 +1,6 @@
 package dev.hone.train.optim;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.OutOfMemory;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -244,7 +243,6 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     public double finish(List<Parameter> all) { return Math.sqrt(finishGroups(List.of(all))[0]); }
 
     /** Like {@link #finish}, but returns the squared norm of each group of parameters. */
-    @Internal
     public double[] finishGroups(List<List<Parameter>> groups) {
         if (peers().size() > 1) { collect(); }
         double[] squares = groups.stream().mapToDouble(GradientClip::squares).toArray();

@@ -2,7 +2,6 @@ package dev.hone.train.optim;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
 import dev.hone.model.head.ActorCritic;
@@ -49,7 +48,6 @@ public final class ParameterPlan {
     public static ParameterPlan of(Model model, LearningSettings settings) { return of(model, settings, 0); }
 
     /** @param criticRate peak learning rate of the model's critics; 0 = that of the policy */
-    @Internal
     public static ParameterPlan of(Model model, LearningSettings settings, double criticRate) {
         ParameterPlan plan = new ParameterPlan(model, settings, criticRate);
         String expected = "at most " + plan.layers + ", the model's number of layers";

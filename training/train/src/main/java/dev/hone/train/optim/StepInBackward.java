@@ -1,7 +1,6 @@
 package dev.hone.train.optim;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
@@ -23,7 +22,6 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
     public StepInBackward(Optimizer optimizer) { this.optimizer = optimizer; }
 
     /** @param scale factor of the loss, by which the gradients are divided */
-    @Internal
     public void begin(double learningRate, double scale) {
         lossScale = scale;
         stepping = true;

@@ -1,7 +1,6 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.config.Internal;
 
 /**
  * The most important metrics of a run. They depend on the metrics that the run reports: reward for RL, accuracy and
@@ -95,7 +94,6 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
      * @param step step of the saved weights
      * @param rate peak learning rate; empty if the advice must keep it
      */
-    @Internal
     public static Optional<Advice> stagnationAdvice(RunHistory history, StepNoise noise, long step,
             OptionalDouble rate) {
         Advice remedy = remedy(history, step, rate);
@@ -111,14 +109,12 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     }
 
     /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */
-    @Internal
     public static boolean needsHigherRate(RunHistory history, long step) {
         return !(history.curve("frac_reward_zero_std").mean(0, step) > MOST)
                 && Math.abs(history.last("objective/kl").orElse(Double.NaN)) < SMALL_KL;
     }
 
     /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */
-    @Internal
     public static Advice remedy(RunHistory history, long step, OptionalDouble rate) {
         if (history.curve("frac_reward_zero_std").mean(0, step) > MOST) {
             return Advice.of("Nearly all completions of a prompt have the same reward, so they teach nothing."

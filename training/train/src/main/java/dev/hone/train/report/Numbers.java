@@ -1,7 +1,6 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.config.Internal;
 
 /** Formats numbers for users, independent of the machine's locale. */
 public final class Numbers {
@@ -20,7 +19,6 @@ public final class Numbers {
     }
 
     /** Formats a number with a mantissa of at most three digits: 1.8e-4, 2e-5. */
-    @Internal
     public static String scientific(double value) {
         if (!Double.isFinite(value) || value == 0) { return Double.isFinite(value) ? "0" : Double.toString(value); }
         String[] parts = String.format(Locale.ROOT, "%.2e", value).split("e", -1);

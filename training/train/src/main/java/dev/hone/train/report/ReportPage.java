@@ -1,7 +1,6 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JarFiles;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
@@ -73,7 +72,6 @@ public final class ReportPage {
     }
 
     /** A row of a table, from names and texts in turn. */
-    @Internal
     public static Map<String, String> row(String... namesAndTexts) {
         Map<String, String> row = new LinkedHashMap<>();
         for (int i = 0; i < namesAndTexts.length; i += 2) { row.put(namesAndTexts[i], namesAndTexts[i + 1]); }
@@ -148,7 +146,6 @@ public final class ReportPage {
     public ReportPage runs(String metric, Map<String, Curve> runs) { return runs(Map.of(metric, runs)); }
 
     /** Adds one section with such a chart for each metric. */
-    @Internal
     public ReportPage runs(Map<String, Map<String, Curve>> metrics) {
         return charts("Training curves",
                 metrics.entrySet().stream().map(each -> chart(each.getKey(), each.getValue())).toList());

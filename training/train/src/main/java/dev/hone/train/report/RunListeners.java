@@ -1,7 +1,6 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.RunFolder;
@@ -59,7 +58,6 @@ public final class RunListeners implements RunListener {
      *
      * @param resumes whether to keep the warnings that the folder has
      */
-    @Internal
     public void logWarnings(RunFolder folder, boolean resumes) {
         RunListener log = new RunListeners(List.of(WarningLog.open(folder, resumes)), warnings);
         logsWarnings = true;
@@ -68,7 +66,6 @@ public final class RunListeners implements RunListener {
     }
 
     /** Passes on only warnings until the run has {@link #started}. */
-    @Internal
     public void quietUntilStart() { quiet = true; }
 
     @Override public void started(RunManifest run, long totalSteps) {

@@ -4,7 +4,6 @@ import static dev.hone.train.report.ReportPage.escape;
 import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -33,7 +32,6 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
     }
 
     /** @param tables of the method, by heading */
-    @Internal
     public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());

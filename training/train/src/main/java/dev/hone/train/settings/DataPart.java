@@ -5,7 +5,6 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Described;
-import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.text.data.file.DataFiles;
@@ -46,11 +45,9 @@ public record DataPart(
     }
 
     /** The path with its encoding, as {@link DataFiles#find} and {@link dev.hone.text.data.Dataset#read} take it. */
-    @Internal
     public String input() { return DataFiles.withEncoding(path, encoding); }
 
     /** Whether an epoch has each row once. */
-    @Internal
     public boolean isWhole() { return share == 1 && size == 0 && weight.isEmpty() && priority.isEmpty(); }
 
     /** @throws ConfigException with all errors in the entries */

@@ -3,7 +3,6 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
-import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -54,11 +53,9 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     }
 
     /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
-    @Internal
     public Optional<Path> formerAdapter() { return adapter.former(model); }
 
     /** The folder with the run's tokenizer and chat template: that of the adapter to continue from, or of the model. */
-    @Internal
     public Path text() {
         return adapter.adapter().filter(folder -> Tokenizer.file(folder).isPresent()).orElseGet(model::text);
     }
@@ -89,11 +86,9 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     }
 
     /** The settings that describe the run's adapter and the quantisation of its base. */
-    @Internal
     public Map<String, Object> adapterRecord() { return SavedAdapter.recorded(adapter, formerAdapter()); }
 
     /** A warning for each chosen setting that the adapter to continue from overrides. */
-    @Internal
     public List<String> ignoredAdapterSettings() {
         if (formerAdapter().isEmpty()) { return List.of(); }
         SavedAdapter saved = SavedAdapter.read(formerAdapter().get());
@@ -125,7 +120,6 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     /** Minimum number of rows in a step: two if the objective compares rows. */
     public int leastRows() { return objective().needs().contains(Need.WHOLE_STEP) ? 2 : 1; }
 
-    @Internal
     public List<Record> records() {
         return Stream.of(List.<Record>of(model, data, training, learning, adapter), own, List.<Record>of(run))
                 .flatMap(List::stream).toList();
@@ -133,19 +127,16 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
 
     public Map<String, Object> toMap() { return ConfigWriter.toMap(records()); }
 
-    @Internal
     public ScoreSettings.HeadFit headFit() {
         return find(ScoreSettings.class).map(ScoreSettings::headFit).orElse(ScoreSettings.HeadFit.NONE);
     }
 
     /** Optimizer steps of the whole run; 0 if it only fits a head. */
-    @Internal
     public long totalSteps(long stepsPerEpoch) {
         return headFit() == ScoreSettings.HeadFit.ONLY ? 0 : training.totalSteps(stepsPerEpoch);
     }
 
     /** Whether the verdict needs the model's answers to the task. A deferred one needs them only for a few checks. */
-    @Internal
     public boolean verdictMeasuresTask() {
         return !run.defersVerdict() || run.verdictBaseline().isPresent() || !run.verdictJudge().isEmpty()
                 || run.updateShare().equals("auto")

@@ -5,7 +5,6 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Dialect;
 import dev.hone.config.ForeignTool;
-import dev.hone.config.Internal;
 import dev.hone.config.io.JarFiles;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage.Gae;
@@ -59,7 +58,6 @@ public final class Methods {
     }
 
     /** The default of {@code kl_samples} in a new run of a method. */
-    @Internal
     public static int klSamples(String method) {
         return Integer.parseInt(MethodDefaults.of(method).of(_ -> Optional.empty()).getOrDefault("kl_samples", "0"));
     }

@@ -2,7 +2,6 @@ package dev.hone.train.settings;
 
 import module java.base;
 import dev.hone.config.ConfigException;
-import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
@@ -41,7 +40,6 @@ public record ModelSettings(
     public Device place() { return Device.here(device); }
 
     /** Another model on the same device, with the same number type. */
-    @Internal
     public ModelSettings withModel(Path other) { return new ModelSettings(other, dtype, device, threads); }
 
     /** Assigns a CUDA device to each rank of a host, unless the settings name a device. */
@@ -55,6 +53,5 @@ public record ModelSettings(
     public DType computed() { return computed(model); }
 
     /** The data type for another model on the same device. */
-    @Internal
     public DType computed(Path folder) { return DTypeChoice.type(dtype, folder, place()); }
 }

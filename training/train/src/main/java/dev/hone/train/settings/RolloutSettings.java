@@ -127,11 +127,6 @@ public record RolloutSettings(
         public static final Asynchronous OFF = new Asynchronous(0, Optional.empty(), 3);
 
         public boolean isOn() { return maxStaleness > 0; }
-
-        /** The correction, or its default. */
-        public Correction correction() {
-            return importanceSamplingMode.orElse(isOn() || int8Rollouts ? Correction.TOKEN_TRUNCATE : Correction.NONE);
-        }
     }
 
     /** Tools and environments, with which the policy plays episodes of several turns. */

@@ -2,7 +2,6 @@ package dev.hone.text.data.file;
 
 import module java.base;
 import dev.hone.config.Described;
-import dev.hone.config.Internal;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
@@ -74,7 +73,6 @@ public final class DataFiles {
     }
 
     /** The input for {@link #find} that names the encoding of a file, a folder or a glob. An empty one is detected. */
-    @Internal
     public static String withEncoding(String input, String encoding) {
         return encoding.isEmpty() ? input : new Described(input, Map.of(ENCODING, encoding)).toString();
     }
@@ -146,7 +144,6 @@ public final class DataFiles {
     static boolean isFolder(String input) { return TryParse.path(input).filter(Files::isDirectory).isPresent(); }
 
     /** The file that holds a result of {@link #find}. For the sheet {@code faq.xlsx#Prices}, this is the workbook. */
-    @Internal
     public static Path onDisk(Path found) {
         String name = String.valueOf(found.getFileName());
         if (FeedbackRows.isNamed(found)) { return Path.of(AnnotationFolder.withoutPart(found.toString())); }
@@ -204,7 +201,6 @@ public final class DataFiles {
     }
 
     /** Like {@link #open(Path, boolean)}, with the rows that the folder of a recorder yields. */
-    @Internal
     public static RowReader open(Path file, boolean ranked, FeedbackForm form) {
         if (FeedbackRows.isNamed(file)) { return FeedbackRows.open(file, form); }
         if (isTokens(file.toString())) {
@@ -240,7 +236,6 @@ public final class DataFiles {
     }
 
     /** What to add to the message that some inputs have no rows; usually an empty text. */
-    @Internal
     public static String adviceForNoRows(List<String> inputs) {
         return find(inputs).stream().noneMatch(FeedbackRows::isNamed)
                 ? ""

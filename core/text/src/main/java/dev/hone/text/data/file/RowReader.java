@@ -1,7 +1,6 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 
 /** Reads the rows of a file, one at a time. */
@@ -24,7 +23,6 @@ public abstract class RowReader implements AutoCloseable {
     public abstract Optional<Row> next();
 
     /** For each column with numbered classes, their names, if the file stores them. */
-    @Internal
     public Map<String, List<String>> classNames() { return Map.of(); }
 
     /** A message about an unusual file that the user should check, or an empty text. */
