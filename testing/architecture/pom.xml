@@ -100,6 +100,8 @@
                 <excludes>
                   <exclude>dev.hone.Hone#train(java.lang.String,java.lang.String,java.lang.String)</exclude>
                   <exclude>dev.hone.train.run.Hone</exclude>
+                  <!-- No break: the manual calls only a method of the same name in another type. -->
+                  <exclude>dev.hone.serve.ServerSettings#key(java.util.Map)</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
