@@ -1,6 +1,7 @@
 package dev.hone.cli.sweep;
 
 import module java.base;
+import dev.hone.stored.StoredPipeline;
 import dev.hone.cli.Failure;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.sweep.SweepState.Trial;
@@ -9,7 +10,6 @@ import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.plan.PipelineStage;
-import dev.hone.pipeline.resume.LegacyDigest;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
@@ -43,11 +43,10 @@ final class Sweep {
         this.words = words;
         this.stages = plan.stages();
         this.parts = plan.parts();
-        SweepState fresh = fresh(stages.getFirst().digest(Map.of()));
-        Optional<SweepState> before = SweepState.read(plan.run().out());
-        boolean same = before.isPresent() && (before.get().same(fresh) || stages.stream()
-                .flatMap(trial -> new LegacyDigest(stages.getFirst()).earlierDigests(trial.folder())).map(this::fresh)
-                .anyMatch(before.get()::same));
+        String digest = stages.getFirst().digest(Map.of());
+        SweepState fresh = fresh(digest);
+        Optional<SweepState> before = SweepState.read(plan.run().out(), stages, digest);
+        boolean same = before.filter(fresh::same).isPresent();
         if (before.isPresent() && plan.run().overwrite()) {
             for (Path trial : trialFolders()) {
                 try (OutFolder _ = OutFolder.claim(trial, terminal::note, OutFiles.RUN)) {
@@ -61,6 +60,7 @@ final class Sweep {
                     "--overwrite starts again and deletes its trials."));
         }
         this.state = before.filter(each -> !plan.run().overwrite()).orElse(fresh);
+        if (same && !plan.run().overwrite()) { state.write(plan.run().out()); }
     }
 
     private List<Path> trialFolders() {
@@ -72,7 +72,7 @@ final class Sweep {
 
     private SweepState fresh(String digest) {
         String shared = digest + " " + parts.size() + " " + plan.metrics();
-        return new SweepState("", plan.trials().values().stream()
+        return new SweepState(StoredPipeline.SWEEP_FORMAT, "", plan.trials().values().stream()
                 .map(values -> new Trial(values, shared, List.of(), 0, "")).toList());
     }
 

@@ -1,6 +1,9 @@
 package dev.hone.cli.sweep;
 
 import module java.base;
+import dev.hone.pipeline.resume.PipelineState;
+import dev.hone.stored.StoredPipeline;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.io.Results;
 
 /**
@@ -8,7 +11,7 @@ import dev.hone.pipeline.io.Results;
  *
  * @param metric the deciding metric, after the first measurement
  */
-record SweepState(String metric, List<Trial> trials) {
+record SweepState(int format, String metric, List<Trial> trials) {
     private static final String FILE = "sweep.json";
 
     SweepState { trials = List.copyOf(trials); }
@@ -31,7 +34,10 @@ record SweepState(String metric, List<Trial> trials) {
         }
     }
 
-    static Optional<SweepState> read(Path out) { return Results.read(out.resolve(FILE), SweepState.class); }
+    /** @param digest of the settings and the data that the trials have now */
+    static Optional<SweepState> read(Path out, List<PipelineStage> trials, String digest) {
+        return StoredPipeline.sweep(out.resolve(FILE), PipelineState.steps(trials), digest, SweepState.class);
+    }
 
     void write(Path out) { Results.replace(out.resolve(FILE), this); }
 
@@ -43,7 +49,7 @@ record SweepState(String metric, List<Trial> trials) {
     SweepState with(String decides, int number, Trial trial) {
         List<Trial> all = new ArrayList<>(trials);
         all.set(number, trial);
-        return new SweepState(decides, all);
+        return new SweepState(format, decides, all);
     }
 
     /** Trials with at least {@code parts} completed parts, sorted by their metric after that part. */

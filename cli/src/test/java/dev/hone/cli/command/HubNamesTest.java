@@ -134,7 +134,7 @@ class HubNamesTest {
         good("rlhf", "org/pairs:train.csv", "org/pairs:train.tsv", "--model", "org/tiny", "--out", out, "--write_only");
         Path file = Path.of(out, "pipeline.yaml");
         Files.writeString(file, Files.readString(file).replaceFirst(":train.csv.*org/pairs:train.tsv", ""));
-        Files.delete(Path.of(out, "inputs.json")); // the version that read both files did not write it
+        Files.delete(Path.of(out, "rlhf.json")); // the version that read both files did not write it
         assertThat(good("rlhf", "org/pairs", "--model", "org/tiny", "--out", out, "--write_only").err())
                 .contains("keeps the rows with which it began");
     }

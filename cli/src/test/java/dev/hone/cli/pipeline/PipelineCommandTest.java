@@ -3,11 +3,12 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.pipeline.io.Results;
+import tools.jackson.databind.node.ObjectNode;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
-import dev.hone.pipeline.resume.LegacyDigest;
 import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.testkit.QuickChildren;
 import dev.hone.train.report.RunVerdict;
@@ -239,54 +240,39 @@ class PipelineCommandTest {
         assertThat(run(file).refusal()).contains("3 mistakes", "sead", "aut", "out: found nothing");
     }
 
-    /** Such a version wrote other texts for numbers, too. */
-    @Test
-    void aStageOfAVersionWithFewerSettingsStaysDone() throws IOException {
-        Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"));
-        ended(run(file));
-        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS.stages()).stages().getFirst();
-        PipelineState state = PipelineState.read(folder.resolve("out"));
-        PipelineState.Entry entry = state.find(stage).orElseThrow();
-        Map<String, String> settings = new TreeMap<>(entry.settings());
-        assertThat(settings.remove("property_dropout")).isNotNull();
-        assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
-        state.write(stage,
-                new PipelineState.Entry("done", new LegacyDigest(stage).digest(settings, Map.of(), Map.of()), 1,
-                        Map.of(),
-                        settings, Map.of(), Map.of(), Map.of()));
-        assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
-        Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
-        assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");
+    /** Gives the state the form of 0714b485: other digests, none of contents, fewer settings and other texts of numbers. */
+    private void makeOld(Consumer<ObjectNode> change) {
+        Path file = folder.resolve("out").resolve(PipelineState.FILE);
+        ObjectNode state = Results.read(file, ObjectNode.class).orElseThrow();
+        state.path("stages").forEachEntry((name, entry) -> entry.asObject().put("digest", "old " + name)
+                .without("contents").asObject().withObjectProperty("settings").put("logging_steps", "10")
+                .remove("property_dropout"));
+        change.accept(state.without("out"));
+        Results.replace(file, state);
     }
 
-    /** Such a version knew only the size and the date of a large file. */
     @Test
-    void anOlderPipelineSurvivesANewDateOfItsBase() throws IOException {
+    void theStagesOfAnOldVersionAreAcceptedOnce() throws IOException {
         Path base = TinyRlhf.copy(Cli.MODEL, folder.resolve("base"));
-        Path large = base.resolve("other-format.onnx");
-        try (RandomAccessFile sparse = new RandomAccessFile(large.toFile(), "rw")) {
-            sparse.setLength(65 << 20);
-        }
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 1", "model: " + base),
                 stage("dpo", "pairs.jsonl", "max_steps: 1"));
         ended(run(file));
-        PipelineState state = PipelineState.read(folder.resolve("out"));
-        Map<String, String> digests = new HashMap<>();
-        for (PipelineStage stage : new PipelinePlan(file, Main.COMMANDS.stages()).stages()) {
-            Map<String, String> settings = state.find(stage).orElseThrow().settings();
-            digests.put(stage.name(), new LegacyDigest(stage).digest(settings, Map.of(), digests));
-            state.write(stage, new PipelineState.Entry("done", digests.get(stage.name()), 1, Map.of(), settings,
-                    Map.of(), Map.of(), Map.of()));
-        }
-        Path weights = folder.resolve("out/dpo/model/model.safetensors");
-        byte[] trained = Files.readAllBytes(weights);
-        Files.setLastModifiedTime(large, FileTime.fromMillis(0));
-        assertThat(run(file, "--resume").refusal()).contains("sft (an input changed)", "--resume_anyway");
-        Cli continued = run(file, "--resume", "--resume_anyway", "true");
-        ended(continued);
-        assertThat(continued.err()).contains("resuming after step 1").doesNotContain("runs again");
-        assertThat(weights).hasBinaryContent(trained);
+        makeOld(state -> state.withObject("/stages/sft").put("state", "begun"));
+        assertThat(run(file, "--resume").refusal()).contains("dpo (stage sft changed)");
+        makeOld(state -> state.withObject("/stages/sft").put("state", "done"));
+        assertThat(run(file, "--resume", "--sft.property_dropout", "0.25").refusal())
+                .contains("sft (property_dropout changed)");
+        assertThat(run(file, "--resume", "--sft.model", Cli.MODEL.toString()).refusal())
+                .contains("sft (model changed)");
+        String pairs = Files.readString(folder.resolve("pairs.jsonl"));
+        Files.writeString(folder.resolve("pairs.jsonl"), pairs.replace("No", "Nay"));
+        assertThat(run(file, "--resume").refusal()).contains("the training of dpo (data changed)");
+        assertThat(run(file, "--resume", "--skip", "dpo").err()).contains("sft: already done");
+
+        Files.writeString(folder.resolve("pairs.jsonl"), pairs);
         assertThat(run(file, "--resume").err()).contains("sft: already done", "dpo: already done");
+        Files.writeString(base.resolve("config.json"), "\n", StandardOpenOption.APPEND);
+        assertThat(run(file, "--resume").refusal()).contains("sft (model changed)");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.cli.main.Cli;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rlhf.RatingTeam;
@@ -121,30 +122,24 @@ class RatingTeamTest {
                 .contains("2 mistakes", "Add --rater people");
     }
 
-    /** Continues a run of the release 2d411023. */
-    private String resumeStored(String name, int code) throws IOException {
-        Path original = Clone.releases().resolve("2d411023").resolve(name);
+    private String resumeStored(String run, int code, String... flags) throws IOException {
+        Path original = Clone.releases().resolve(run);
         if (!Files.exists(out())) { TinyRlhf.copy(original, Files.createDirectory(out())); }
-        String heading = Files.readAllLines(original.resolve("pipeline.yaml")).getFirst();
-        return printed(Cli.run(Stream.of((heading.replace("# hone ", "") + " --resume").split(" "))
-                .map(word -> word.startsWith("/data/runs/")
-                        ? out().toString()
-                        : word.replace("/data/", Clone.releases() + "/"))
-                .toArray(String[]::new)), code);
+        return printed(StoredRlhfTest.resume(original, out(), flags), code);
     }
 
     private void assertSameScreens(String name, String stage, int count) {
-        RatingFolder stored = new RatingFolder(Clone.releases().resolve("2d411023", name, "ratings", stage));
+        RatingFolder stored = new RatingFolder(Clone.releases().resolve(name, "ratings", stage));
         assertThat(RatingFolder.waiting(out()).orElseThrow().screens()).hasSize(count)
                 .containsExactlyInAnyOrderElementsOf(stored.screens());
     }
 
     @Test
     void aReleasedRoundAsksOnlyForItsOpenPairs() throws IOException {
-        resumeStored("rlhf-rating", PipelineOutput.WAITING);
-        assertSameScreens("rlhf-rating", "rate", 20);
+        resumeStored("2d411023/rlhf-rating", PipelineOutput.WAITING);
+        assertSameScreens("2d411023/rlhf-rating", "rate", 20);
         rate(out(), 20, "");
-        resumeStored("rlhf-rating", PipelineOutput.WAITING);
+        resumeStored("2d411023/rlhf-rating", PipelineOutput.WAITING);
         assertThat(texts(out(), "rate/rows", "chosen")).containsExactlyInAnyOrderElementsOf(
                 texts(Clone.releases().resolve("2d411023/rlhf-comparing"), "rate/rows", "chosen"));
         assertThat(out().resolve("grpo/model")).isDirectory();
@@ -152,10 +147,51 @@ class RatingTeamTest {
 
     @Test
     void aReleasedComparisonTrainsNothingAndAsksOnlyForItsOpenPrompts() throws IOException {
-        assertThat(resumeStored("rlhf-comparing", PipelineOutput.WAITING).lines())
+        assertThat(resumeStored("2d411023/rlhf-comparing", PipelineOutput.WAITING).lines())
                 .filteredOn(line -> line.contains("already done")).hasSize(4);
-        assertSameScreens("rlhf-comparing", "compare", 9);
+        assertSameScreens("2d411023/rlhf-comparing", "compare", 9);
         rate(out(), 9, "");
-        assertThat(resumeStored("rlhf-comparing", 0)).contains("by people");
+        assertThat(resumeStored("2d411023/rlhf-comparing", 0)).contains("by people");
+        assertThat(out().resolve("compare/verdict.json")).content().contains("people have rated samples");
+    }
+
+    @Test
+    void aReleasedRoundKeepsItsWrittenAnswersAndItsEdits() throws IOException {
+        String run = "457f1745/rlhf-rating";
+        TinyRlhf.copy(Clone.releases().resolve(run), out());
+        Files.delete(out().resolve("ratings/.address.json")); // with a port, the run would serve its page and wait
+        resumeStored(run, PipelineOutput.WAITING);
+        assertSameScreens(run, "rate", 20);
+        Path file = out().resolve("pipeline.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst("beta: .*", "beta: 0.125"));
+
+        resumeStored(run, PipelineOutput.WAITING, "--enough_ratings");
+
+        assertThat(texts(out(), "rate/rows", "chosen").size() + texts(out(), "rate/held-out", "chosen").size())
+                .isGreaterThanOrEqualTo(40);
+        List<String> written = Results.rows(Clone.releases().resolve(run, "ratings/rate/demonstrations.jsonl"), 9)
+                .stream()
+                .map(row -> row.findValues("content").getLast().asString()).toList();
+        assertThat(written).hasSize(5);
+        assertThat(texts(out(), "rate/preferred", "completion")).containsAnyElementsOf(written);
+        assertThat(file).content().contains("beta: 0.125", "model: stage imitate", "- stage imitate");
+        assertThat(out().resolve("grpo/model")).isDirectory();
+    }
+
+    @Test
+    void aNextRoundReadsAReleasedOneWithoutChangingIt() throws IOException {
+        Path last = TinyRlhf.copy(Clone.releases().resolve("2d411023/rlhf-comparing"), folder.resolve("last"));
+        List<FileDigest> before = TinyRlhf.files(last).stream().map(FileDigest::of).toList();
+        Files.copy(Clone.releases().resolve("sum-prompts.txt"), folder.resolve("prompts.txt"));
+        assertThat(last.toFile().setReadOnly()).isTrue();
+        try {
+            printed(rlhf(" --write_only --previous " + last), 0);
+        } finally {
+            assertThat(last.toFile().setWritable(true)).isTrue();
+        }
+        assertThat(texts(out(), "data/earlier-pairs", "chosen"))
+                .containsExactlyInAnyOrderElementsOf(texts(last, "rate/rows", "chosen"));
+        assertThat(out().resolve("pipeline.yaml")).content().contains("earlier_ratings: 120");
+        assertThat(TinyRlhf.files(last)).map(FileDigest::of).isEqualTo(before);
     }
 }

@@ -276,6 +276,25 @@ class RlhfFileTest {
     }
 
     @Test
+    void editsSurviveChangedFlagsAndTheCommentsCarryNothing() throws IOException {
+        Path file = folder.resolve("out/pipeline.yaml");
+        plan(pairs(), "--threads", "1");
+        Files.writeString(file,
+                Files.readString(file).replaceFirst("# hone .*", "# hone rlhf --model x --seed 9\n# mine")
+                        .replace("save_steps: 0.2", "save_steps: 0.5").replaceFirst("(?s)- command: compare.*", "")
+                        .replace("- command: gate", "- command: gate\n  name: own"));
+
+        PipelinePlan plan = plan(pairs(), "--resume", "--threads", "2", "--grpo.save_steps", "0.2");
+
+        assertThat(plan.names()).containsExactly("sft", "reward", "own", "grpo");
+        assertThat(plan.stages().getFirst().config().toMap()).containsEntry("save_steps", 0.5).containsEntry("threads",
+                2);
+        assertThat(plan.stages().getLast().config().toMap()).containsEntry("save_steps", 0.2);
+        assertThat(file).content().contains("# mine");
+        assertThat(rlhf(pairs(), "--resume", "--time_budget", "1h").refusal()).contains("time_budget", "--overwrite");
+    }
+
+    @Test
     void theHelpHasTheKeysOfStagesWithoutACommand() {
         assertThat(Cli.run("help", "rate").out()).contains("--rate.key", "keep_truncated");
         assertThat(Cli.run("help", "compare").out()).containsSubsequence("--runs", "--compare.key", "comparisons");

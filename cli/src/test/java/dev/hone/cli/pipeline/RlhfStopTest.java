@@ -3,6 +3,7 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.pipeline.io.Results;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.cli.main.Main;
 import dev.hone.config.io.Activity;
@@ -124,13 +125,14 @@ class RlhfStopTest {
     /** No finished stage runs twice, and an interrupted one continues from its checkpoint. */
     private static List<String> expectedLines(Path out) {
         List<String> lines = new ArrayList<>(List.of(""));
-        PipelineState.read(out).stages().forEach((stage, entry) -> {
-            if (entry.state().equals("done")) {
-                lines.add(stage + ": already done");
-            } else if (!new CheckpointFolder(out.resolve(stage), _ -> {}).steps().isEmpty()) {
-                lines.add(stage + ": continues");
-            }
-        });
+        Results.read(out.resolve(PipelineState.FILE), PipelineState.class).map(PipelineState::stages).orElse(Map.of())
+                .forEach((stage, entry) -> {
+                    if (entry.state().equals("done")) {
+                        lines.add(stage + ": already done");
+                    } else if (!new CheckpointFolder(out.resolve(stage), _ -> {}).steps().isEmpty()) {
+                        lines.add(stage + ": continues");
+                    }
+                });
         return lines;
     }
 }

@@ -3,13 +3,13 @@ package dev.hone.cli.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.plan.PipelineStage;
-import dev.hone.pipeline.resume.LegacyDigest;
 import dev.hone.pipeline.stage.Stage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,28 +80,29 @@ class SweepCommandTest {
     }
 
     @Test
-    void aSweepOfAVersionWithFewerSettingsResumes() throws IOException {
+    void aSweepOfAnOldVersionIsAcceptedOnce() throws IOException {
         String trials = "--learning_rate 1e-3,1e-2 --reduction_factor 1";
         assertThat(sweep(trials).code()).isZero();
-        Path trial = folder.resolve("out/trial-1");
-        Stage sft = Main.COMMANDS.require("sft").stage().orElseThrow();
-        Section none = sft.reader().given(List.of(), List.of());
-        Map<String, Object> stored = StoredManifest.read(trial).settings();
-        stored.remove(SweepPlan.STOP_AT);
-        PipelineStage stage = new PipelineStage("trial-1", sft, none, none, List.of(), trial,
-                sft.reader().bind(stored, "manifest"));
-        Map<String, String> older = new HashMap<>();
-        stage.config().toMap().forEach((key, value) -> older.put(key, String.valueOf(value)));
-        older.keySet().removeAll(Set.of("out", "resume", "overwrite", "max_skipped_steps"));
         Path state = folder.resolve("out/sweep.json");
-        Files.writeString(state,
-                Files.readString(state).replaceAll("\\p{XDigit}{64}",
-                        new LegacyDigest(stage).digest(older, Map.of(), Map.of())));
-        assertThat(sweep(trials + " --resume").refusal()).contains("other settings");
-        Path manifest = trial.resolve(StoredManifest.FILE);
+        String current = Files.readString(state);
+        String other = current.replaceAll("\\p{XDigit}{64}", "other");
+        Map.of(other, "other settings", current.replace("\"format\" : 2", "\"format\" : 3"), "newer Hone",
+                current.substring(0, 50), "sweep.json").forEach((text, cause) -> {
+                    AtomicFiles.replace(state, text.getBytes(StandardCharsets.UTF_8));
+                    assertThat(sweep(trials + " --resume").refusal()).contains(cause);
+                    assertThat(state).hasContent(text);
+                });
+
+        Files.writeString(state, other.replace("\"format\" : 2,", ""));
+        Path manifest = folder.resolve("out/trial-1").resolve(StoredManifest.FILE);
         Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"max_skipped_steps\"[^,]*,", ""));
-        assertThat(sweep(trials + " --resume").code()).isZero();
         assertThat(sweep(trials + " --resume --max_skipped_steps 77").refusal()).contains("other settings");
+        String rows = Files.readString(folder.resolve("rows.jsonl"));
+        Files.writeString(folder.resolve("rows.jsonl"), rows.replace("Say", "Tell"));
+        assertThat(sweep(trials + " --resume").refusal()).contains("other settings");
+        Files.writeString(folder.resolve("rows.jsonl"), rows);
+        assertThat(sweep(trials + " --resume").code()).isZero();
+        assertThat(state).hasContent(current);
     }
 
     private static List<String> results(String state) {

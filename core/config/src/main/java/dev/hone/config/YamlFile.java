@@ -309,6 +309,7 @@ public final class YamlFile {
                     Optional.of(items.stream().flatMap(each -> plain(each).stream()).toList());
                 case Value.Entries entries -> Optional.of(new Section(entries.values().entrySet().stream()
                         .map(each -> new Raw(each.getKey(), each.getValue(), "")).toList(), "").toMap());
+                case Value.Time time -> plain(time.seconds());
                 default -> Optional.empty();
             };
         }

@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.stored.StoredJob;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.LockFile;
@@ -81,7 +82,7 @@ final class ListedRun {
             case "failed" -> "failed";
             default -> "stopped";
         }));
-        entry.replace("method", "", Files.exists(root.resolve("inputs.json")) ? "rlhf" : "pipeline");
+        entry.replace("method", "", StoredJob.isIn(root) ? "rlhf" : "pipeline");
         entry.replace("started", "", changed.toString());
         entry.putAll(Map.of("share", job.share(), "changed", changed.toEpochMilli(), "version",
                 entry.get("version") + "-" + changed));

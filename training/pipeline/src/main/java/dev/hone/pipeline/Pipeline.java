@@ -97,6 +97,7 @@ public final class Pipeline {
         this.settings = settings;
         this.plan = stages.fetch(settings, notes);
         this.state = PipelineState.of(plan);
+        ChosenSettings.in(plan.out()); // a damaged job is refused before any stage begins
         this.words = words;
         this.notes = notes;
         this.decisions = StageDecision.all(settings, plan, state);
@@ -125,12 +126,9 @@ public final class Pipeline {
                 .filter(stage -> state.find(stage).filter(Entry::done).isEmpty()).findFirst();
         Discarded lost = Discarded.by(decisions);
         if (!lost.isEmpty() && (settings.resume() || interrupted.isPresent())) {
-            String dates = lost.dependsOnDates()
-                    ? " If only the dates of files are new, add --resume_anyway true."
-                    : "";
             return Optional.of(new Problem("out", "changes that need new training",
                     "the settings and inputs of the earlier run", plan.out().toString(),
-                    "Restore them, or add --overwrite true. It discards " + lost.text() + "." + dates));
+                    "Restore them, or add --overwrite true. It discards " + lost.text() + "."));
         }
         return interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
                 "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(), stage.folder().toString(),
@@ -182,6 +180,7 @@ public final class Pipeline {
             }
             fit().require();
             JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
+            state.store(plan.out());
             listener.starts(progress);
             PipelineRun run = passAll(listener, stop);
             budget.overrun().ifPresent(warning -> warning.sendTo(notes));
@@ -279,7 +278,6 @@ public final class Pipeline {
         PrintStream log = listener.begins(stage, title, decision.describe());
         if (!decision.runs()) {
             boolean kept = decision.action() == Action.KEEP;
-            if (kept && !before.equals(Optional.of(entry))) { state.end(stage, entry); }
             return new StageResult(stage, kept ? State.ALREADY_DONE : State.SKIPPED, entry.seconds(), entry.numbers());
         }
         // A stage that has waited for ratings has no checkpoint, but it keeps its answers.

@@ -2,30 +2,41 @@ package dev.hone.pipeline.plan;
 
 import module java.base;
 import dev.hone.config.Config;
-import dev.hone.pipeline.io.Results;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.stored.StoredJob;
 import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.run.ResumeRules.Effect;
+import dev.hone.train.run.ResumeRules;
 import dev.hone.train.settings.AdapterSettings;
+import dev.hone.train.settings.RunSettings;
+import dev.hone.train.settings.TrainingSettings;
 
-/** The values in a pipeline file that Hone has chosen, by stage and key. Advice distinguishes them from the user's. */
-public record ChosenSettings(Map<String, Map<String, Object>> stages) {
-    static final String FILE = "chosen.json";
-
+/**
+ * The choices of {@code hone rlhf} for a job. Advice distinguishes them from the user's values.
+ *
+ * @param stages the chosen values by stage and key
+ * @param encoder whether the reward model starts from an encoder
+ * @param quantised whether all stages train with QLoRA, because LoRA would not fit
+ */
+public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, boolean quantised) {
     public ChosenSettings { stages = new TreeMap<>(stages); }
 
-    public void write(Path out) { Results.replace(out.resolve(FILE), this); }
+    /** @throws dev.hone.config.ConfigException if the folder's job is damaged, or of a newer version */
+    public static Optional<ChosenSettings> in(Path out) { return StoredJob.chosen(out, ChosenSettings.class); }
 
-    /** Adds the values of one stage to those in a folder. */
-    public void addTo(Path out, String stage) {
-        Map<String, Map<String, Object>> all = new HashMap<>();
-        Results.read(out.resolve(FILE), ChosenSettings.class).ifPresent(stored -> all.putAll(stored.stages));
-        all.put(stage, stages.getOrDefault(stage, Map.of()));
-        new ChosenSettings(all).write(out);
+    public Map<String, Object> of(String stage) { return stages.getOrDefault(stage, Map.of()); }
+
+    public ChosenSettings with(String stage, Map<String, Object> values) {
+        Map<String, Map<String, Object>> all = new HashMap<>(stages);
+        all.put(stage, values);
+        return new ChosenSettings(all, encoder, quantised);
     }
 
     /** A stage's settings with their origins. A chosen value that the user has edited keeps its place in the file. */
     public static Config marked(PipelineStage stage) {
-        Map<String, Object> chosen = Results.read(stage.folder().resolveSibling(FILE), ChosenSettings.class)
-                .map(file -> file.stages.get(stage.name())).orElse(Map.of());
+        Map<String, Object> chosen = in(AtomicFiles.folderOf(stage.folder()))
+                .map(all -> all.of(stage.name())).orElse(Map.of());
         Map<String, Object> kept = stage.config().given();
         kept.entrySet().removeIf(
                 each -> !PipelineStage.same(each.getValue().toString(), String.valueOf(chosen.get(each.getKey()))));
@@ -37,5 +48,19 @@ public record ChosenSettings(Map<String, Map<String, Object>> stages) {
         return stage.config().find(AdapterSettings.class)
                 .filter(adapter -> adapter.trainMode().ranked() && !adapter.mergeAdapter()).isPresent()
                 && RlhfStage.ORIGIN.equals(marked(stage).origins().get("merge_adapter"));
+    }
+
+    /**
+     * Whether a stage's chosen values still hold after a key has changed. For the length, the batch and the inputs, the
+     * pipeline compares the new value with the stage's checkpoint.
+     */
+    public static boolean holdAfter(String key, PipelineStage stage) {
+        if (!(stage.kind() instanceof TrainingStage) || StageRanks.KEYS.contains(key)) { return true; }
+        Config config = stage.config();
+        if (!ResumeRules.effects(config).getOrDefault(key, Effect.TRAINING).exceeds(Effect.SAVING)) { return true; }
+        return stage.section().keys().contains(key) && (config.get(RunSettings.class).resumeAnyway()
+                || List.of("max_steps", "update_share").contains(key) || ResumeRules.BATCH.contains(key)
+                || config.inputs().containsKey(key)
+                || key.equals("num_train_epochs") && config.get(TrainingSettings.class).maxSteps() <= 0);
     }
 }

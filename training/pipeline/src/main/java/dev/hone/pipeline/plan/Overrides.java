@@ -27,6 +27,26 @@ public final class Overrides {
         return new Overrides(Section.of(values, "Java program"), TrainingChoice.flags(values));
     }
 
+    /** The flags that {@link #toMap} has given. */
+    public static Overrides ofFlags(Map<String, Object> values) {
+        Section flags = NONE;
+        for (String key : values.keySet()) { flags = flags.with(key, Section.of(values, "flag --" + key), key); }
+        return new Overrides(flags, TrainingChoice.flags(values));
+    }
+
+    /** The plain values by flag. */
+    public Map<String, Object> toMap() {
+        Map<String, Object> values = new LinkedHashMap<>();
+        flags.keys().forEach(key -> values.putAll(NONE.with(key, flags, key).toMap()));
+        return values;
+    }
+
+    /** The stages that flags of the form {@code STAGE.key} name. */
+    public Stream<String> stages() {
+        return flags.keys().stream().filter(flag -> flag.contains("."))
+                .map(flag -> flag.substring(0, flag.lastIndexOf('.')).replace('_', '-'));
+    }
+
     public List<String> words() { return words; }
 
     /** The same flags, before any stage has read them. */

@@ -1,14 +1,12 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
+import dev.hone.stored.StoredPipeline;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile.Staged;
 import dev.hone.config.YamlFile;
 import dev.hone.config.io.TryParse;
-import dev.hone.model.StoredManifest;
-import dev.hone.pipeline.io.Results;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Reads a pipeline's file. A path that begins with {@value #FOLDER} is relative to the file. So is a path inside
@@ -22,10 +20,19 @@ public final class PipelineFile {
     private final Path file;
     private final Path folder;
     private final Staged written;
-    private final Optional<String> formerPlace;
+    private final Optional<String> firstPlace;
 
     /** The content of a file that is not written yet. Mistakes name {@code origin} as their place. */
     public record Content(Map<String, Object> shared, List<Map<String, Object>> stages, String origin) {
+        public static String name(Map<String, Object> stage) {
+            return stage.getOrDefault("name", stage.getOrDefault("command", "")).toString();
+        }
+
+        /** Empty if no stage has this name. */
+        public Map<String, Object> stage(String name) {
+            return stages.stream().filter(stage -> name(stage).equals(name)).findFirst().orElse(Map.of());
+        }
+
         public String yaml() {
             Map<String, Object> all = new LinkedHashMap<>(shared);
             all.put(STAGES, stages);
@@ -44,32 +51,32 @@ public final class PipelineFile {
         this.file = file;
         this.folder = Objects.requireNonNullElse(file.getParent(), Path.of("."));
         this.written = written;
-        // Older versions did not store out in the state, but hone rlhf wrote it into the first line.
-        Optional<String> ofRlhf = CommandHeading.read(file).value("out")
-                .filter(_ -> Stream.of(StoredManifest.PIPELINE, ChosenSettings.FILE).map(folder::resolve)
-                        .anyMatch(Files::exists));
-        this.formerPlace = written.shared().text("out")
+        this.firstPlace = written.shared().text("out")
                 .filter(out -> !out.matches("(\\./?)?") && !out.startsWith(FOLDER))
-                .filter(out -> ofRlhf.equals(Optional.of(out)) || out.equals(storedOut()))
+                .filter(out -> StoredPipeline.hasBegunWith(file, out))
                 .map(out -> Path.of(out).toString());
     }
 
     Path path() { return file; }
-
-    private String storedOut() {
-        return Results.read(folder.resolve(StoredManifest.PIPELINE), JsonNode.class)
-                .map(state -> state.path("out").asString("")).orElse("");
-    }
 
     /** The value of {@code out} as the file has it. */
     String out() { return written.shared().text("out").orElse(""); }
 
     /** The sections, in which all paths inside the file's folder begin with {@value #FOLDER}. */
     public Staged relative() {
-        return formerPlace.map(place -> {
+        return firstPlace.map(place -> {
             Staged moved = replace(written, Pattern.quote(place) + "(?=[/\\\\])", FOLDER);
             return new Staged(moved.shared().with("out", FOLDER), moved.sections());
         }).orElse(written);
+    }
+
+    /** The {@link #relative} sections with other names for some files. */
+    public Content content(Map<String, String> renamed) {
+        Function<Section, Map<String, Object>> values = section -> section
+                .mapTexts(text -> renamed.getOrDefault(text, text)).toMap();
+        Staged staged = relative();
+        return new Content(values.apply(staged.shared()), staged.sections().stream().map(values).toList(),
+                file.toString());
     }
 
     Staged resolved() { return replace(relative(), Pattern.quote(FOLDER) + "(?![^/\\\\])", folder.toString()); }

@@ -68,7 +68,7 @@ public final class StageEstimator {
     public StageEstimator afterChoice(Map<String, RunEstimate> estimates, ChosenSettings chosen) {
         measured = estimates;
         merges = stage -> Boolean.FALSE
-                .equals(chosen.stages().getOrDefault(stage.name(), Map.of()).get("merge_adapter"));
+                .equals(chosen.of(stage.name()).get("merge_adapter"));
         return this;
     }
 

@@ -19,11 +19,6 @@ public record Discarded(Map<String, List<String>> changes) {
 
     public boolean isEmpty() { return changes.isEmpty(); }
 
-    /** Whether the new date of a file can be a cause. */
-    public boolean dependsOnDates() {
-        return changes.values().stream().anyMatch(keys -> keys.contains(LegacyDigest.ANY_INPUT));
-    }
-
     public String text() {
         StringJoiner text = new StringJoiner(", ", "the training of ", "").setEmptyValue("no training");
         changes.forEach((stage, keys) -> text.add(stage + " (" + String.join(", ", keys) + " changed)"));

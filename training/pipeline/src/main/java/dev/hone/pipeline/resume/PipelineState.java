@@ -1,6 +1,8 @@
 package dev.hone.pipeline.resume;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.stored.StoredPipeline;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.UrlKeys;
 import dev.hone.model.StoredManifest;
@@ -30,56 +32,28 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
      *
      * @param state {@code done} or {@code begun}
      * @param digest identifies the result for later stages
-     * @param contents see {@link PipelineStage#contents}; older files lack it
-     * @param inputs only in older files; see {@link LegacyDigest}
-     * @param rechecked only in older files: the verdict's settings that changed after the training
+     * @param contents see {@link PipelineStage#contents}
      */
     public record Entry(String state, String digest, double seconds, Map<String, Double> numbers,
-            Map<String, String> settings, Map<String, String> contents,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> inputs,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> rechecked) {
-        public Entry {
-            contents = Objects.requireNonNullElse(contents, Map.of());
-            inputs = Objects.requireNonNullElse(inputs, Map.of());
-            rechecked = Objects.requireNonNullElse(rechecked, Map.of());
-        }
-
+            Map<String, String> settings, Map<String, String> contents) {
         /** @param before digests of earlier stages */
         public static Entry of(PipelineStage stage, Map<String, String> before) {
             Map<String, String> contents = stage.contents(before);
             Map<String, String> settings = stage.settings();
             settings.replaceAll((_, value) -> UrlKeys.masked(value));
-            return new Entry("begun", stage.digestWith(contents), 0, Map.of(), settings, contents, Map.of(), Map.of());
+            return new Entry("begun", stage.digestWith(contents), 0, Map.of(), settings, contents);
         }
 
         public boolean done() { return state.equals("done"); }
-
-        /** The settings by today's names. */
-        Map<String, String> currentSettings() {
-            Map<String, String> current = new HashMap<>();
-            settings.forEach((name, value) -> current.put(StoredManifest.currentName(name), UrlKeys.masked(value)));
-            current.putAll(rechecked);
-            return current;
-        }
 
         /** Leaves out infinite metrics, which JSON does not support. */
         public Entry after(double time, Stage.Outcome outcome) {
             Map<String, Double> finite = new LinkedHashMap<>(outcome.numbers());
             finite.values().removeIf(value -> !Double.isFinite(value));
-            return new Entry(outcome.finished() ? "done" : "begun", digest, time, finite, settings, contents, inputs,
-                    rechecked);
+            return new Entry(outcome.finished() ? "done" : "begun", digest, time, finite, settings, contents);
         }
 
-        Entry withDigest(String other) {
-            return new Entry(state, other, seconds, numbers, settings, contents, inputs, rechecked);
-        }
-
-        /** Completes the entry of an older file whose inputs are unchanged. */
-        Entry withContents(Entry now) {
-            return contents.isEmpty()
-                    ? new Entry(state, digest, seconds, numbers, settings, now.contents, inputs, rechecked)
-                    : this;
-        }
+        Entry withDigest(String other) { return new Entry(state, other, seconds, numbers, settings, contents); }
     }
 
     /**
@@ -90,14 +64,16 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
      */
     public record Replaced(String started, Entry entry) {}
 
-    public static PipelineState read(Path folder) {
-        return Results.read(folder.resolve(FILE), PipelineState.class)
-                .orElseGet(() -> new PipelineState(Map.of(), "", Map.of()));
+    /** @throws dev.hone.config.ConfigException if the file is damaged, or of a newer version */
+    public static PipelineState of(PipelinePlan plan) {
+        return StoredPipeline.state(plan.out(), steps(plan.stages()), PipelineState.class)
+                .map(stored -> new PipelineState(stored.stages, plan.writtenOut(), stored.replaced))
+                .orElseGet(() -> new PipelineState(Map.of(), plan.writtenOut(), Map.of()));
     }
 
-    public static PipelineState of(PipelinePlan plan) {
-        PipelineState stored = read(plan.out());
-        return new PipelineState(stored.stages, plan.writtenOut(), stored.replaced);
+    public static List<StoredPipeline.Step> steps(List<PipelineStage> stages) {
+        return stages.stream().map(stage -> new StoredPipeline.Step(stage.folder(), stage.config(), stage::contents))
+                .toList();
     }
 
     public Optional<Entry> find(PipelineStage stage) {
@@ -110,7 +86,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         return StoredManifest.read(stage.folder()).started().map(Instant::toString);
     }
 
-    /** Older versions also wrote {@code done} after an interrupted check. */
+    /** Whether a stage has finished, and still has its result and its verdict. */
     public boolean isDone(PipelineStage stage) {
         return find(stage).filter(Entry::done).isPresent() && !stage.lacksResult()
                 && !(stage.hasCheckpoint() && stage.lacksCheck());
@@ -141,8 +117,15 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         write(stage, entry);
     }
 
-    public void write(PipelineStage stage, Entry entry) {
+    private void write(PipelineStage stage, Entry entry) {
         stages.put(stage.name(), entry);
-        Results.replace(stage.folder().resolveSibling(FILE), this);
+        store(AtomicFiles.folderOf(stage.folder()));
+    }
+
+    public void store(Path out) {
+        Path file = out.resolve(FILE);
+        if (!stages.isEmpty() && !Results.read(file, PipelineState.class).equals(Optional.of(this))) {
+            Results.replace(file, this);
+        }
     }
 }

@@ -74,19 +74,17 @@ public record StageDecision(PipelineStage stage, Action action, Entry entry, Lis
                 boolean resumes = part == Part.RUNS_IF_NEEDED && settings.keepsWork() && stage.hasCheckpoint();
                 return new StageDecision(stage, resumes ? Action.CONTINUE : Action.START, now, List.of());
             }
-            Entry former = stored.get();
-            SortedMap<String, Effect> changes = new FormerStage(stage, former).changes(now, digests);
+            Entry last = stored.get();
+            SortedMap<String, Effect> changes = new StageChanges(stage, last).changes(now);
             Effect effect = changes.values().stream().max(Comparator.naturalOrder()).orElse(Effect.NONE);
             Action action = action(stage, effect, changes.keySet());
-            if (part == Part.RUNS_ANEW && !(action == Action.CONTINUE && settings.resume() && !former.done())) {
+            if (part == Part.RUNS_ANEW && !(action == Action.CONTINUE && settings.resume() && !last.done())) {
                 action = Action.START;
             }
-            if (action == Action.KEEP) {
-                return new StageDecision(stage, action, former.withContents(now), List.copyOf(changes.keySet()));
-            }
+            if (action == Action.KEEP) { return new StageDecision(stage, action, last, List.copyOf(changes.keySet())); }
             if (action != Action.CONTINUE) { changes.values().removeIf(each -> each != effect || each == Effect.NONE); }
             // Later stages stay finished while this digest stays.
-            Entry entry = effect.exceeds(Effect.VERDICT) ? now : now.withDigest(former.digest());
+            Entry entry = effect.exceeds(Effect.VERDICT) ? now : now.withDigest(last.digest());
             return new StageDecision(stage, action, entry, List.copyOf(changes.keySet()));
         }
 

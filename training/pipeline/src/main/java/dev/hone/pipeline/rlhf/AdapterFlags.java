@@ -9,10 +9,10 @@ import dev.hone.pipeline.plan.Overrides;
 final class AdapterFlags {
     static final String MERGE = "merge_adapter";
     private static final String MODE = "train_mode";
-    /** A run that continues an adapter cannot change these settings. */
-    private static final Predicate<String> FIXED = Pattern.compile("lora_.*|use_(rslora|dora)|init_lora_weights"
-            + "|num_layers_unfrozen|lisa_activated_layers|layerwise_lr_decay").asMatchPredicate();
-    private static final Pattern OF_STAGE = Pattern.compile("--([\\w-]+)\\..*");
+    /** A run that continues an adapter cannot change these settings, nor those that begin with {@code lora_}. */
+    private static final Set<String> FIXED = Set.of("use_rslora", "use_dora", "init_lora_weights",
+            "num_layers_unfrozen",
+            "lisa_activated_layers", "layerwise_lr_decay");
 
     private AdapterFlags() {}
 
@@ -22,12 +22,11 @@ final class AdapterFlags {
      * @param given the user's values for that stage
      */
     static boolean allowContinuing(Section given, Overrides overrides, ConfigReader reader) {
-        Stream<String> named = overrides.words().stream().map(OF_STAGE::matcher).filter(Matcher::matches)
-                .map(flag -> flag.group(1));
-        return Stream.concat(Stream.of("reward"), named).distinct()
+        return Stream.concat(Stream.of("reward"), overrides.stages()).distinct()
                 .map(stage -> overrides.unread().values(stage, reader, List.of()))
                 .allMatch(other -> other.text(MODE).orElse("lora").matches("(?i)q?lora") && other.keys().stream()
-                        .filter(FIXED).allMatch(key -> Objects.equals(other.toMap().get(key), given.toMap().get(key))));
+                        .filter(key -> FIXED.contains(key) || key.startsWith("lora_"))
+                        .allMatch(key -> Objects.equals(other.toMap().get(key), given.toMap().get(key))));
     }
 
     /** With QLoRA, {@code merge_adapter true} for all stages applies only to the policy and the result. */

@@ -1,14 +1,12 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.config.ConfigWriter;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.train.choice.TrainingChoice;
 
 /** The command that improves the delivered model of a run with further ratings. */
 public final class NextRound {
     private static final Pattern NUMBERED = Pattern.compile("(.*)-round-(\\d{1,6})");
-    private static final Pattern OF_SFT = Pattern.compile("--(sft|demonstrations)\\..*");
 
     private NextRound() {}
 
@@ -19,20 +17,18 @@ public final class NextRound {
      * @param model the delivered one
      */
     public static List<String> command(RlhfSettings settings, List<String> stageFlags, Path model) {
-        Map<String, Object> values = ConfigWriter.toMap(settings);
-        RlhfSettings.OF_CALL.forEach(values::remove);
+        Map<String, Object> values = RlhfJob.values(settings);
         Stream.of("demonstrations", "prompt_field", "completion_field").forEach(values::remove);
         values.putAll(Map.of("model", model.toString(), "out", next(settings.out()).toString(), "skip",
                 settings.preferences().isEmpty() ? "" : RlhfStages.SFT));
         values.put("previous", settings.out().toString());
         if (settings.needsPairs()) { values.put("rater", Rater.PEOPLE); }
-        values.values().removeAll(List.of("", List.of(), Map.of()));
-        values.entrySet().removeIf(each -> each.getValue().equals(false) && !each.getKey().equals("imitate_rated"));
+        values.remove("skip", "");
         List<String> words = new ArrayList<>(List.of("rlhf"));
         words.addAll(TrainingChoice.flags(values));
         boolean kept = true;
         for (String word : stageFlags) {
-            if (word.startsWith("--")) { kept = !OF_SFT.matcher(word).matches(); }
+            if (word.startsWith("--")) { kept = !word.startsWith("--sft.") && !word.startsWith("--demonstrations."); }
             if (kept) { words.add(word); }
         }
         return words;

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
-import dev.hone.pipeline.plan.CommandHeading;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rater.RatingStage;
@@ -23,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The prompts and the ratings in the folder of a {@code hone rlhf}, for its next start or for the next round. */
 record RatedRun(Path out) {
-    private static final Pattern ROUND = Pattern.compile("rate(?:-(\\d))?");
+    private static final int MOST_ROUNDS = 9;
     private static final List<String> KINDS = List.of(StageRows.PROMPTS, StageRows.PAIRS, StageRows.EARLIER,
             StageRows.DEMONSTRATIONS);
 
@@ -38,21 +37,21 @@ record RatedRun(Path out) {
 
     private Path data(String rows) { return out.resolve("data").resolve(StageRows.file(rows)); }
 
-    private CommandHeading heading() { return CommandHeading.read(out.resolve("pipeline.yaml")); }
-
     boolean exists() { return Files.isRegularFile(data(StageRows.PROMPTS)); }
 
     /** Whether a rater has got answers, and the user has not asked for another split since then. */
     boolean keepsSplit(RlhfSettings settings) {
         return AtomicFiles.childrenIfReadable(out.resolve(AnnotationFolder.ROUNDS)).stream()
                 .anyMatch(Files::isDirectory)
-                && heading().value("eval_split").flatMap(TryParse::number).equals(settings.evalSplit());
+                && RlhfJob.read(out).flatMap(job -> job.settings().evalSplit()).equals(settings.evalSplit());
     }
 
     private Stream<Path> roundFiles(String name) {
-        return AtomicFiles.childrenIfReadable(out).stream().sorted()
-                .filter(stage -> ROUND.matcher(String.valueOf(stage.getFileName())).matches())
-                .map(stage -> stage.resolve(name));
+        return rateStages(MOST_ROUNDS).stream().map(stage -> out.resolve(stage).resolve(name));
+    }
+
+    private static List<String> rateStages(int rounds) {
+        return IntStream.rangeClosed(1, rounds).mapToObj(round -> RlhfStages.name(RlhfStages.RATE, round)).toList();
     }
 
     private Stream<Path> files(boolean heldOut) {
@@ -119,22 +118,24 @@ record RatedRun(Path out) {
     }
 
     /** Whether a round waits for its training with answers that people have written. */
-    boolean awaitsImitation(String round) {
-        Path stage = out.resolve(round);
-        RatingFolder folder = new RatingFolder(RatingFolder.ofStage(stage));
+    boolean awaitsImitation(int round) {
+        Path stage = out.resolve(RlhfStages.name(RlhfStages.RATE, round));
         return (Files.exists(stage.resolve(RatingStage.UNRATED)) || !Files.exists(stage.resolve(Stage.ROWS)))
-                && folder.hasDemonstrations() && folder.open() == 0;
+                && hasWritten(round) && ratings(round).open() == 0;
     }
 
-    boolean hasStage(String name) { return stages().anyMatch(stage -> stage.text("name").equals(Optional.of(name))); }
+    boolean hasWritten(int round) { return ratings(round).hasDemonstrations(); }
 
-    private Stream<Section> stages() {
-        Path file = out.resolve("pipeline.yaml");
-        return Files.exists(file) ? new PipelineFile(file).relative().sections().stream() : Stream.empty();
+    private RatingFolder ratings(int round) {
+        return new RatingFolder(RatingFolder.ofStage(out.resolve(RlhfStages.name(RlhfStages.RATE, round))));
     }
 
+    /** The rating stages with the user's edits. */
     private Stream<Section> rounds() {
-        return stages().filter(stage -> stage.text("command").equals(Optional.of("rate")));
+        Path file = out.resolve(Rlhf.FILE);
+        if (!Files.exists(file)) { return Stream.empty(); }
+        return new PipelineFile(file).relative().sections().stream()
+                .filter(stage -> stage.text("command").equals(Optional.of("rate")));
     }
 
     /** The answers that this run and those before it have asked for. */
@@ -158,10 +159,9 @@ record RatedRun(Path out) {
         List<String> losses = new ArrayList<>();
         for (RatingFolder folder : folders) {
             String stage = String.valueOf(folder.path().getFileName());
-            Matcher round = ROUND.matcher(stage);
-            boolean ends = !settings.byPeople() || round.matches()
-                    && Integer.parseInt(Objects.requireNonNullElse(round.group(1), "1")) > settings.ratingRounds();
-            boolean replaced = !round.matches() && retrains.getAsBoolean();
+            boolean round = rateStages(MOST_ROUNDS).contains(stage);
+            boolean ends = !settings.byPeople() || round && !rateStages(settings.ratingRounds()).contains(stage);
+            boolean replaced = !round && retrains.getAsBoolean();
             int lost = folder.count(folder.asked().stream()
                     .filter(set -> ends || replaced || gone.contains(RoundPair.key(set.prompt()))).toList());
             if (lost == 0) { continue; }

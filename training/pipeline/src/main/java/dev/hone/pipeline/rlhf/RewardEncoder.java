@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
@@ -12,22 +13,18 @@ import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.stage.Stage;
 
 /**
- * Chooses a small encoder as the start of the reward model, if the task suits it. It was trained to match texts to a
- * query, so it reads the prompt better than a small language model does. docs/results.md has the measurements.
+ * Chooses a small encoder as the start of the reward model, if the task suits it.
  *
  * @param local the task, with local folders
  */
 record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
-    static final String NAME = "cross-encoder/ms-marco-MiniLM-L6-v2";
+    static final String NAME = RlhfChoice.ENCODER_NAME;
     private static final String DOWNLOAD = "92 MB";
-    /** A smaller policy is a toy with a language of its own. A larger one knows more than the encoder. */
-    private static final double LEAST_PARAMETERS = 5e7;
-    private static final double MOST_PARAMETERS = 9e8;
-    private static final int MOST_ANSWER_TOKENS = 256;
     /** The user has chosen these values for the language model, and they can break an encoder. */
-    private static final Predicate<String> OF_LANGUAGE_MODEL = Pattern.compile("train_mode|quantisation|adapter"
-            + "|lora_.*|.*learning_rate|.*layer.*|max_(prompt_)?length|system_prompt|chat_template_kwargs|sharding"
-            + "|.*parallel.*|scorer_input").asMatchPredicate();
+    private static final Set<String> OF_LANGUAGE_MODEL = Set.of("train_mode", "quantisation", "adapter",
+            "learning_rate", "head_learning_rate", "layerwise_lr_decay", "num_layers_unfrozen", "lisa_activated_layers",
+            "gradient_checkpointing_layers", "max_length", "max_prompt_length", "system_prompt", "chat_template_kwargs",
+            "sharding", "context_parallel_size", "scorer_input");
 
     /**
      * The encoder's folder; empty if the reward model starts from another model.
@@ -65,15 +62,17 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
 
     private Optional<String> objection() {
         long parameters = GpuWeights.count(local.model()).parameters();
-        if (parameters < LEAST_PARAMETERS || parameters >= MOST_PARAMETERS) {
+        if (parameters < RlhfChoice.ENCODER_LEAST_PARAMETERS.number()
+                || parameters >= RlhfChoice.ENCODER_MOST_PARAMETERS.number()) {
             return Optional.of("an encoder suits only policies of 50 to 900 M parameters");
         }
         if (data.method().limitsCosts()) { return Optional.of("an encoder was not measured on safety labels"); }
-        if (local.maxCompletionLength().orElse(0) > MOST_ANSWER_TOKENS) {
+        if (local.maxCompletionLength().orElse(0) > RlhfChoice.ENCODER_ANSWER_TOKENS.count()) {
             return Optional.of("the answers may be long");
         }
         Stage reward = Objects.requireNonNull(RlhfStages.kinds(local, data.method()).get(RlhfStages.REWARD));
         return overrides.unread().values(RlhfStages.REWARD, reward.reader(), List.of()).keys().stream()
-                .filter(OF_LANGUAGE_MODEL).findFirst().map(key -> "you have set " + key).or(data.encoderObjection());
+                .filter(key -> OF_LANGUAGE_MODEL.contains(key) || key.startsWith("lora_")).findFirst()
+                .map(key -> "you have set " + key).or(data.encoderObjection());
     }
 }

@@ -1,9 +1,12 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.stored.StoredJob;
+import dev.hone.stored.StoredPipeline;
+import dev.hone.pipeline.plan.ChosenSettings;
+import dev.hone.train.task.TaskReader;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
-import dev.hone.config.ConfigWriter;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.UrlKeys;
@@ -18,7 +21,6 @@ import dev.hone.model.hub.Models;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.plan.CommandHeading;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.plan.PipelineFile;
@@ -51,12 +53,10 @@ import dev.hone.train.task.DataCheck;
 
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
 public final class Rlhf {
-    private static final String FILE = "pipeline.yaml";
-    private static final String DATA = "data";
+    static final String FILE = "pipeline.yaml";
+    static final String DATA = "data";
     /** The rows are here until they replace those in {@link #DATA}. */
     private static final String NEW_DATA = "data.tmp";
-    private static final List<String> DATA_SETS = List.of("preferences", "demonstrations", "prompts");
-    private static final List<String> MODEL_FILES = List.of("model", "reward_base", "reward_model", "chat_template");
 
     private final Config named;
     private final RlhfSettings settings;
@@ -65,9 +65,7 @@ public final class Rlhf {
     private final Consumer<String> notes;
     /** The methods whose stages accept the user's flags. */
     private final List<Method> methods;
-    private Method method;
     private Optional<Cluster> cluster = Optional.empty();
-    private Optional<String> obstacle = Optional.empty();
 
     /** For a Java program. */
     public Rlhf(Config named, Overrides overrides, RlhfFunctions functions, Consumer<String> notes) {
@@ -99,7 +97,6 @@ public final class Rlhf {
             problems.addAll(open.stream().map(this::problems).min(Comparator.comparingInt(List::size)).orElseThrow());
         }
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
-        this.method = methods.getFirst();
     }
 
     private List<Problem> problems(Method of) {
@@ -114,8 +111,10 @@ public final class Rlhf {
 
     /** Claims the folder. Hold it from {@link #write} to the end, so that it stays locked while people rate. */
     public OutFolder claim() {
+        stored(Map.of()); // a damaged or a newer folder stays untouched
+        StoredPipeline.state(settings.out(), List.of(), PipelineState.class);
         if (!Files.exists(file())) { // the pipeline checks this too, but only after the planning
-            RlhfStages.kinds(settings, method)
+            RlhfStages.kinds(settings, methods.getFirst())
                     .forEach((stage, kind) -> OutFolder.require(settings.out().resolve(stage), kind.writes()));
         }
         return OutFolder.claim(settings.out(), notes, OutFiles.RLHF, OutFiles.PIPELINE);
@@ -123,17 +122,16 @@ public final class Rlhf {
 
     private Path file() { return settings.out().resolve(FILE); }
 
-    /** The arguments that determine the pipeline. They are the first line of its file. */
-    private List<String> words(Method with) {
-        Map<String, Object> values = ConfigWriter.toMap(named.with(Map.of("method", with)).get(RlhfSettings.class));
-        values.keySet().removeAll(RlhfSettings.OF_CALL);
-        values.values().removeAll(List.of("", false, List.of(), Map.of()));
-        return Stream.of(List.of("rlhf"), TrainingChoice.flags(values), overrides.words()).flatMap(List::stream)
-                .toList();
+    private RlhfSettings task(Method method) { return Config.with(settings, Map.of("method", method)); }
+
+    /** The arguments that determine the job. */
+    private List<String> words(Method method) {
+        return Stream.of(List.of("rlhf"), TrainingChoice.flags(RlhfJob.values(task(method))), overrides.words())
+                .flatMap(List::stream).toList();
     }
 
     /**
-     * Writes the rows of the stages and the pipeline file. If the folder has a pipeline for the same task, its rows and
+     * Writes the job, the rows of its stages and its pipeline file. If the folder has the same job, its rows and
      * settings stay, with the user's edits. Its file gets the flags that may change on resume.
      */
     public Rlhf write() { return TimeAccount.planning(this::writeFiles); }
@@ -147,14 +145,27 @@ public final class Rlhf {
         return local;
     }
 
+    /** @param digests of this call's inputs */
+    private Optional<RlhfJob> stored(Map<String, String> digests) {
+        Map<String, Object> values = overrides.toMap();
+        values.putAll(RlhfJob.values(settings));
+        return StoredJob.read(settings.out(),
+                new StoredJob.Call(words(methods.getFirst()), UrlKeys.masked(values), digests),
+                RlhfJob.class);
+    }
+
     private Rlhf writeFiles() {
         refuseOwnModels(named, overrides);
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
         try (OutFolder _ = claim()) {
             try {
+                Map<String, String> digests = InputDigests.of(List.of(local));
+                Optional<RlhfJob> stored = stored(digests);
                 if (!Files.exists(file()) || settings.overwrite()) {
-                    create(local);
-                } else if (!continues(local)) { throw otherTask(local); }
+                    create(local, digests, stored);
+                } else if (stored.isEmpty() || !continues(stored.get(), local, digests)) {
+                    throw otherTask(local, digests, stored);
+                }
                 new RatingTeam(settings).store(notes);
             } finally {
                 HubFolder.remove(newRows());
@@ -195,12 +206,21 @@ public final class Rlhf {
         return RlhfData.write(local, possible, newRows(), receiver);
     }
 
+    /** A job for these rows, before the settings of its stages are chosen. */
+    private RlhfJob job(RlhfData data, Map<String, String> digests, Optional<RlhfJob> replaced) {
+        return new RlhfJob(StoredJob.FORMAT, task(data.method()), overrides.toMap(), digests,
+                new RlhfJob.Rows(data.rows().counts(), data.longestAnswer(), data.plain(), data.obstacle()),
+                new ChosenSettings(Map.of(), false, false), Rounds.of(settings, replaced.map(RlhfJob::rounds)));
+    }
+
     /** @param receiver is told which model the reward model starts from */
-    private RlhfDraft.Writer writer(RlhfSettings local, RlhfData data, PipelineSite site, Consumer<String> receiver) {
-        return new RewardEncoder(local, data, overrides).folder(site.files(), receiver)
-                .map(folder -> new RlhfDraft.Writer(Config.with(settings, Map.of("reward_base", RewardEncoder.NAME)),
-                        Config.with(local, Map.of("reward_base", folder)), data, overrides, kinds))
-                .orElseGet(() -> new RlhfDraft.Writer(settings, local, data, overrides, kinds));
+    private RlhfDraft.Writer writer(RlhfJob job, RlhfSettings local, RlhfData data, PipelineSite site,
+            Consumer<String> receiver) {
+        Optional<Path> chosen = new RewardEncoder(local, data, overrides).folder(site.files(), receiver);
+        boolean encoder = chosen.isPresent() || local.rewardBase().filter(TaskReader::isEncoder).isPresent();
+        return new RlhfDraft.Writer(job.with(new ChosenSettings(Map.of(), encoder, false), job.rounds()),
+                chosen.map(folder -> Config.with(local, Map.of("reward_base", folder))).orElse(local), data.rows(),
+                overrides, kinds);
     }
 
     private PipelineSite site() { return PipelineSite.local(Models.names(notes)::resolve, settings.out(), cluster); }
@@ -218,7 +238,7 @@ public final class Rlhf {
             RlhfSettings local = task.located(site.files());
             RlhfData data = task.writeRows(local, task.methods, notes);
             task.noteObstacle(data.obstacle());
-            RlhfDraft.Writer writer = task.writer(local, data, site, notes);
+            RlhfDraft.Writer writer = task.writer(task.job(data, Map.of(), Optional.empty()), local, data, site, notes);
             RlhfDraft draft = writer.on(site);
             draft.notices().forEach(notice -> notice.sendTo(notes));
             RemainingPlan.advice(draft.estimate()).ifPresent(notice -> notice.sendTo(notes));
@@ -253,38 +273,31 @@ public final class Rlhf {
                 .map(each -> each.stage().name()).collect(Collectors.toSet());
     }
 
-    private void create(RlhfSettings local) {
+    private void create(RlhfSettings local, Map<String, String> digests, Optional<RlhfJob> replaced) {
         ReadFiles.requireApart(named.inputs(), settings.out(), OutFiles.RLHF);
         AtomicFiles.childrenIfReadable(settings.out().resolve(AnnotationFolder.ROUNDS)).forEach(OutFolder::requireIdle);
-        Map<String, String> digests = InputDigests.of(List.of(local));
         RlhfData data = writeRows(local, methods, notes);
-        method = data.method();
         noteObstacle(data.obstacle());
-        RlhfDraft draft = fittingDraft(writer(local, data, site(), notes));
+        RlhfDraft draft = fittingDraft(writer(job(data, digests, replaced), local, data, site(), notes));
         unusedRatings(data, () -> discarded(draft.content()))
                 .ifPresent(loss -> Notice.warning("ratings", "this change " + loss).sendTo(notes));
-        RlhfInputs.remove(settings.out()); // after a crash, it must not describe other rows
+        PipelineFile.Content stages = draft.job().stages();
+        replaced.ifPresent(job -> job.write(settings.out()));
+        RunFiles.remove(file()); // it comes last, so after a crash the next call writes everything again
         Path kept = settings.out().resolve(DATA);
         RunFiles.createFolder(kept);
         Stream.of(StageRows.EARLIER, StageRows.heldOut(StageRows.EARLIER)) // the next round would read stale ones
                 .forEach(rows -> RunFiles.remove(kept.resolve(StageRows.file(rows))));
-        for (String name : files(data)) {
+        for (String name : data.rows().files()) {
             Path target = kept.resolve(name);
             AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
         }
-        draft.chosen().write(settings.out());
+        draft.job().write(settings.out());
         PipelineProgress.plan(settings.out(), draft.estimate().seconds());
-        writeFile(draft.content().yaml()
-                .replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
-        new RlhfInputs(digests, obstacle).write(settings.out());
+        writeFile(draft.job(), stages);
     }
 
-    private static List<String> files(RlhfData data) {
-        return data.rows().names().stream().map(StageRows::file).toList();
-    }
-
-    private void noteObstacle(Optional<String> found) {
-        obstacle = found;
+    private void noteObstacle(Optional<String> obstacle) {
         obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
     }
 
@@ -292,98 +305,92 @@ public final class Rlhf {
         return new RatedRun(settings.out()).unusedRatings(settings, data.rows(), () -> !cost.get().isEmpty());
     }
 
-    /** Keeps the user's comments. */
-    private void updateFile(PipelineFile.Content content) {
-        writeFile(Results.text(file()).lines().skip(1).filter(line -> line.startsWith("#"))
-                .map(comment -> comment + "\n").collect(Collectors.joining()) + content.yaml());
+    /** Keeps the user's comments. The first one shows the command to readers. */
+    private void writeFile(RlhfJob job, PipelineFile.Content content) {
+        String command = Results.commandLine(words(job.method())).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ");
+        String comments = Results.text(file()).lines().skip(1).filter(line -> line.startsWith("#"))
+                .map(comment -> comment + "\n").collect(Collectors.joining());
+        AtomicFiles.replace(file(),
+                UrlKeys.masked("# hone " + command + "\n" + comments + content.yaml())
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
-    private void add(ImitationStage stage) {
+    /** Adds the SFT on a round's best answers, and chooses its settings. */
+    private void imitate(RlhfJob job, int round) {
+        String stage = RlhfStages.name(RlhfStages.IMITATE, round);
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
         try (OutFolder _ = claim()) {
             try {
-                RlhfDraft draft = writer(local, writeRows(local, List.of(method), _ -> {}), site(), _ -> {})
-                        .on(site());
-                draft.chosen().addTo(settings.out(), stage.name());
-                updateFile(stage.addTo(file(), draft.content()));
+                RlhfJob longer = job.with(job.chosen(), job.rounds().imitating(round));
+                RlhfData data = writeRows(local, List.of(job.method()), _ -> {});
+                RlhfJob drafted = job(data, job.digests(), Optional.of(longer));
+                ChosenSettings chosen = writer(drafted, local, data, site(), _ -> {}).on(site()).job().chosen();
+                RlhfJob next = longer.with(job.chosen().with(stage, chosen.of(stage)), longer.rounds());
+                writeFile(next, new Edits(new PipelineFile(file()).content(Map.of()), job.stages(), Set.of())
+                        .over(next.stages()));
+                next.write(settings.out());
             } finally {
                 HubFolder.remove(newRows());
             }
         }
-        PipelineEstimate
-                .summary("plan: the new stage " + stage.name() + " learns the written and the preferred answers")
+        PipelineEstimate.summary("plan: the new stage " + stage + " learns the written and the preferred answers")
                 .sendTo(notes);
     }
 
-    private void writeFile(String text) {
-        AtomicFiles.replace(file(), (CommandHeading.of(words(method)).line() + "\n" + UrlKeys.masked(text))
-                .getBytes(StandardCharsets.UTF_8));
+    /** The stored job with the arguments of this call. */
+    private RlhfJob called(RlhfJob stored, Map<String, String> digests) {
+        return stored.with(task(methods.contains(stored.method()) ? stored.method() : methods.getFirst()),
+                overrides.toMap(), digests);
     }
 
-    /** The flags that differ from those of the folder's pipeline, apart from the paths of the folder and the data. */
-    private Set<String> changedFlags(CommandHeading began, Method with) {
-        Set<String> flags = began.differences(CommandHeading.of(words(with)));
-        flags.removeIf(flag -> flag.equals("out")
-                || DATA_SETS.contains(flag) && began.value(flag).isPresent() && named.inputs().containsKey(flag));
-        return flags;
-    }
-
-    /** Whether the folder's pipeline can continue with these arguments. If so, its files get the changed ones. */
-    private boolean continues(RlhfSettings local) {
-        CommandHeading began = CommandHeading.read(file());
-        method = methods.stream().filter(each -> !changedFlags(began, each).contains("method")).findFirst()
-                .orElse(method);
-        Set<String> flags = changedFlags(began, method);
-        Map<String, String> digests = InputDigests.of(List.of(local));
-        Optional<RlhfInputs> stored = RlhfInputs.read(settings.out());
-        Map<String, String> moved = new HashMap<>();
-        for (String key : MODEL_FILES) {
-            List<String> path = named.inputs().get(key);
-            // Without stored digests, the stages that have begun compare the files.
-            if (path != null && began.value(key).isPresent()
-                    && stored.map(inputs -> inputs.hasSame(List.of(key), digests))
-                            .orElseGet(() -> Files.exists(settings.out().resolve(PipelineState.FILE)))
-                    && flags.remove(key)) {
-                moved.put(began.value(key).orElseThrow(), PipelineFile.nameIn(settings.out(), path.getFirst()));
-            }
+    /** Whether the folder's job can continue with these arguments. If so, it gets the changed ones. */
+    private boolean continues(RlhfJob stored, RlhfSettings local, Map<String, String> digests) {
+        RlhfJob next = called(stored, digests);
+        if (!stored.changedSettings(next).isEmpty() || !stored.hasSameInputs(next) && !hasSameRows(local, next)) {
+            return false;
         }
-        // The previous run may have moved, if it gives the same rows.
-        boolean derives = began.value("previous").isPresent() && settings.previous().isPresent()
-                && flags.remove("previous");
-        if (!Collections.disjoint(flags, Config.declarations(settings).keySet())) { return false; }
-        Optional<RlhfInputs> inputs = stored.filter(each -> !derives && each.hasSame(DATA_SETS, digests))
-                .or(() -> derive(local, digests));
-        if (inputs.isEmpty()) { return false; }
-        if (!flags.isEmpty() || !moved.isEmpty()) {
-            Optional<PipelineFile.Content> content = new FileUpdate(RlhfStages.kinds(settings, method), overrides,
-                    flags, moved).content(file());
-            if (content.isEmpty() || !discarded(content.get()).isEmpty()) { return false; }
-            updateFile(content.get());
+        Set<String> flags = RlhfJob.differences(stored.flags(), next.flags());
+        if (!flags.isEmpty() || !stored.moved(next).isEmpty()) {
+            PipelineFile.Content edited = new PipelineFile(file()).content(stored.moved(next));
+            PipelineFile.Content content = new Edits(edited,
+                    next.with(next.settings(), stored.flags(), digests).stages(),
+                    flags).over(next.stages());
+            if (!keepsChoices(edited, content) || !discarded(content).isEmpty()) { return false; }
+            writeFile(next, content);
         }
-        if (!inputs.equals(stored)) { inputs.get().write(settings.out()); }
+        next.write(settings.out());
         notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
-        noteObstacle(inputs.get().obstacle());
+        noteObstacle(next.rows().obstacle());
         return true;
     }
 
-    /** Empty if the inputs give other rows than those in the folder. */
-    private Optional<RlhfInputs> derive(RlhfSettings local, Map<String, String> digests) {
+    private boolean keepsChoices(PipelineFile.Content before, PipelineFile.Content after) {
+        return RlhfJob.differences(before.shared(), after.shared()).isEmpty()
+                && plan(settings.out(), after, kinds).stages().stream()
+                        .allMatch(stage -> RlhfJob.differences(before.stage(stage.name()), after.stage(stage.name()))
+                                .stream().allMatch(key -> ChosenSettings.holdAfter(key, stage)));
+    }
+
+    /** Whether the inputs give the rows that the folder has. */
+    private boolean hasSameRows(RlhfSettings local, RlhfJob job) {
         try {
-            RlhfData data = writeRows(local, List.of(method), _ -> {});
-            Path kept = settings.out().resolve(DATA);
-            return Optional.of(new RlhfInputs(digests, data.obstacle()))
-                    .filter(_ -> files(data).stream()
-                            .allMatch(name -> isSame(newRows().resolve(name), kept.resolve(name))));
+            return writeRows(local, List.of(job.method()), _ -> {}).rows().files().stream()
+                    .allMatch(name -> isSame(newRows().resolve(name), settings.out().resolve(DATA).resolve(name)));
         } catch (DataException | ConfigException | HubException different) {
-            return Optional.empty();
+            return false;
         }
     }
 
     /** Plans the pipeline that {@code overwrite} would write, to name the stages that it would cost. */
-    private ConfigException otherTask(RlhfSettings local) {
-        Set<String> flags = changedFlags(CommandHeading.read(file()), method);
+    private ConfigException otherTask(RlhfSettings local, Map<String, String> digests, Optional<RlhfJob> stored) {
+        Set<String> flags = new TreeSet<>();
+        stored.ifPresent(job -> {
+            flags.addAll(job.changedSettings(called(job, digests)));
+            flags.addAll(RlhfJob.differences(job.flags(), called(job, digests).flags()));
+        });
         RlhfData data = writeRows(local, methods, _ -> {});
-        Discarded cost = discarded(writer(local, data, site(), _ -> {}).on(site()).content());
+        Discarded cost = discarded(
+                writer(job(data, digests, stored), local, data, site(), _ -> {}).on(site()).content());
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
                 settings.out().toString(),
@@ -411,13 +418,14 @@ public final class Rlhf {
 
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
-        ImitationStage.missing(settings).ifPresent(this::add);
+        RlhfJob job = RlhfJob.read(settings.out()).orElseThrow();
+        job.rounds().unimitated(job.settings()).ifPresent(round -> imitate(job, round));
         PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
-        List<String> words = words(method);
+        List<String> words = words(job.method());
         return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)
                 .on(cluster).run(listener, stop,
                         run -> {
-                            obstacle.ifPresent(
+                            job.rows().obstacle().ifPresent(
                                     reason -> run.endEarly("reinforcement learning has not started: " + reason));
                             return run.save();
                         });

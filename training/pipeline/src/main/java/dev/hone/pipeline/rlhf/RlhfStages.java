@@ -1,6 +1,10 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rlhf.StageDraft.Planning;
+import dev.hone.train.choice.TimeBudget;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
@@ -16,19 +20,17 @@ import dev.hone.pipeline.rlhf.StageDraft.Model;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
-import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.task.Task;
-import dev.hone.train.task.TaskReader;
 
 /**
  * The stages of RLHF: SFT, one or more rounds, and the comparison that chooses the result. A round has ratings, a reward
  * model, its test, and reinforcement learning. {@link RlhfChoice} has their chosen settings.
  *
- * @param named has the user's names of models
- * @param local has their folders
+ * @param overrides the job's flags
+ * @param planning chooses the settings anew. Without it, the stages get those of the job, and no file is read.
  */
-record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDraft.Common common) {
+record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning) {
     static final String DEMONSTRATIONS = "demonstrations";
     static final String SFT = "sft";
     static final String RATE = "rate";
@@ -41,8 +43,10 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private static final List<String> SAMPLING = List.of("max_completion_length", "max_length", "chat_template",
             "chat_template_kwargs", "system_prompt");
     private static final List<String> TEMPLATE = List.of("chat_template", "chat_template_kwargs", "system_prompt");
-    /** These stages have no verdict, because only the comparison can judge their models. */
-    private static final String UNCHECKED = DEMONSTRATIONS + "|" + IMITATE + ".*";
+
+    RlhfStages {
+        if (job.chosen().quantised()) { overrides = overrides.with(RlhfChoice.settings(RlhfChoice.QUANTISATION)); }
+    }
 
     /** The possible stages by name. */
     static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
@@ -51,7 +55,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
         for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
             if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage()); }
-            if (new ImitationStage(settings, round).isPossible()) { kinds.put(name(IMITATE, round), training(SFT)); }
+            if (Rounds.mayImitate(settings, round)) { kinds.put(name(IMITATE, round), training(SFT)); }
             if (settings.trainsRewardModel()) { kinds.put(name(REWARD, round), training(REWARD)); }
             if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
             if (settings.hasGate(!settings.preferences().isEmpty())) { kinds.put(name(GATE, round), new Gate()); }
@@ -61,37 +65,48 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         return kinds;
     }
 
-    /**
-     * The user's values for a stage, in a new pipeline and in one that continues.
-     *
-     * @param exists whether the pipeline has the stages {@code demonstrations} and {@code gate}
-     * @param ownTemplate whether the stage's model does not use the policy's chat template
-     */
-    static Section flags(Overrides overrides, String name, Stage kind, Predicate<String> exists, boolean ownTemplate) {
-        List<String> unshared = new ArrayList<>(ownTemplate || kind instanceof Gate ? TEMPLATE : List.of());
+    /** @param ownTemplate whether the stage's model does not use the policy's chat template */
+    private Section flags(String name, Stage kind, boolean ownTemplate) {
+        List<String> unshared = new ArrayList<>(ownTemplate ? TEMPLATE : List.of());
         boolean tests = overrides.values(name, kind.reader(), List.of()).keys().contains("gate_data");
-        if (kind instanceof TrainingStage && exists.test(GATE) && !tests) { unshared.add("gate_accuracy"); }
+        if (kind instanceof TrainingStage && hasGate() && !tests) { unshared.add("gate_accuracy"); }
         Section given = overrides.values(name, kind.reader(), unshared);
-        if (name.equals(SFT) && !exists.test(DEMONSTRATIONS)) {
+        if (name.equals(SFT) && count(StageRows.PREFERRED) == 0) {
             Section replaced = overrides.values(DEMONSTRATIONS, kind.reader(), unshared);
             for (String key : replaced.keys()) {
                 if (!given.keys().contains(key)) { given = given.with(key, replaced, key); }
             }
         }
-        return given.without(given.keys().stream().filter(key -> name.matches(UNCHECKED) && key.contains("verdict"))
+        return given.without(given.keys().stream().filter(key -> isUnchecked(name) && key.contains("verdict"))
                 .toArray(String[]::new));
+    }
+
+    private static boolean isUnchecked(String stage) {
+        return stage.equals(DEMONSTRATIONS) || stage.startsWith(IMITATE);
     }
 
     /** The first round has no number, so its stages stay finished if the user adds a round. */
     static String name(String stage, int round) { return round == 1 ? stage : stage + "-" + round; }
 
-    private int rounds() { return data.obstacle().isPresent() ? 0 : Math.max(1, named.ratingRounds()); }
+    private RlhfSettings named() { return job.settings(); }
 
-    private boolean hasSft() { return named.hasSft() && data.rows().hasAnswers(); }
+    private RlhfSettings local() { return planning.map(Planning::local).orElse(named()); }
 
-    private boolean hasGate() { return named.hasGate(data.rows().hasPairs()); }
+    private Consumer<String> notes() { return planning.map(Planning::notes).orElse(_ -> {}); }
 
-    private Model input() { return new Model(named.model().toString(), local.model()); }
+    private int count(String rows) { return job.rows().count(rows); }
+
+    private int rounds() { return job.rows().obstacle().isPresent() ? 0 : Math.max(1, named().ratingRounds()); }
+
+    private boolean hasSft() {
+        return named().hasSft() && count(StageRows.DEMONSTRATIONS) + count(StageRows.PREFERRED) > 0;
+    }
+
+    private boolean hasGate() {
+        return named().hasGate(count(StageRows.PAIRS) + count(StageRows.heldOut(StageRows.PAIRS)) > 0);
+    }
+
+    private Model input() { return new Model(named().model().toString(), local().model()); }
 
     private Model afterSft() { return hasSft() ? input().trainedIn(SFT) : input(); }
 
@@ -101,21 +116,25 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         return imitates(round) ? afterSft().trainedIn(name(IMITATE, round)) : start(round - 1);
     }
 
-    private boolean imitates(int round) { return new ImitationStage(named, round).isNeeded(); }
+    private boolean imitates(int round) {
+        return job.rounds().imitated().contains(round) && Rounds.mayImitate(named(), round);
+    }
 
     private Model rewardBase() {
-        return named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
-                .orElseGet(() -> start(named.imitates() ? 1 : 0));
+        return named().rewardBase().map(Path::toString)
+                .or(() -> Optional.of(RlhfChoice.ENCODER_NAME).filter(_ -> job.chosen().encoder()))
+                .map(name -> new Model(name, local().rewardBase().orElse(Path.of(name))))
+                .orElseGet(() -> start(named().imitates() ? 1 : 0));
     }
 
     private Optional<Model> rewardModel(int round) {
-        return named.trainsRewardModel()
+        return named().trainsRewardModel()
                 ? Optional.of(rewardBase().trainedIn(name(REWARD, round)))
-                : named.rewardModel().map(name -> new Model(name.toString(), local.rewardModel().orElseThrow()));
+                : named().rewardModel().map(name -> new Model(name.toString(), local().rewardModel().orElseThrow()));
     }
 
     private Optional<Model> costModel() {
-        return data.method().limitsCosts() ? Optional.of(rewardBase().trainedIn(COST)) : Optional.empty();
+        return job.method().limitsCosts() ? Optional.of(rewardBase().trainedIn(COST)) : Optional.empty();
     }
 
     /** Without a source of rewards, only SFT runs. */
@@ -124,42 +143,52 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         for (int round = 1; round <= rounds(); round++) { stages.addAll(round(round)); }
         if (rounds() > 0) { stages.add(compare(stages.getLast())); }
         // Each possible result must meet the model in service.
-        StageDraft.compareWithServed(stages.stream().filter(stage -> results().contains(stage.name())).toList(),
-                Stream.of(local.preferences(), local.demonstrations(), local.prompts()).flatMap(List::stream).toList());
+        planning.ifPresent(_ -> StageDraft.compareWithServed(
+                stages.stream().filter(stage -> results().contains(stage.name())).toList(),
+                Stream.of(local().preferences(), local().demonstrations(), local().prompts()).flatMap(List::stream)
+                        .toList(),
+                notes()));
         return stages;
+    }
+
+    /** The pipeline's file for {@link #all} stages. */
+    PipelineFile.Content content(List<StageDraft> stages) {
+        Map<String, Object> shared = Results.row("out", PipelineFile.FOLDER, PipelineFile.RESULT, results());
+        overrides.take(TimeBudget.KEY).ifPresent(budget -> shared.put(TimeBudget.KEY, budget));
+        return new PipelineFile.Content(shared, stages.stream().map(StageDraft::section).toList(), StageDraft.ORIGIN);
     }
 
     private List<StageDraft> round(int round) {
         List<StageDraft> stages = new ArrayList<>();
-        if (named.ratingRounds() > 0) { stages.add(rate(round)); }
+        if (named().ratingRounds() > 0) { stages.add(rate(round)); }
         if (imitates(round)) { stages.add(imitate(round)); }
-        if (named.trainsRewardModel()) { stages.add(reward(round)); }
-        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
+        if (named().trainsRewardModel()) { stages.add(reward(round)); }
+        if (round == 1 && job.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
         if (hasGate()) {
             stages.add(gate(round));
-        } else if (named.rewardModel().isPresent()) {
-            common.notes().accept("no gate tests the reward model: give pairs as --preferences for that");
+        } else if (named().rewardModel().isPresent()) {
+            notes().accept("no gate tests the reward model: give pairs as --preferences for that");
         }
         stages.add(policy(round));
         // The rules can raise the policy's limits for long prompts.
-        if (named.ratingRounds() > 0) { stages.getFirst().copy(SAMPLING, stages.getLast()); }
+        if (named().ratingRounds() > 0) { stages.getFirst().copy(SAMPLING, stages.getLast()); }
         return stages;
     }
 
     /** The stages whose model can be the result, the latest first. */
-    List<String> results() {
+    private List<String> results() {
         List<String> names = new ArrayList<>(hasSft() ? List.of(SFT) : List.of());
         for (int round = 1; round <= rounds(); round++) {
             if (imitates(round)) { names.add(name(IMITATE, round)); }
-            names.add(name(data.method().command(), round));
+            names.add(name(job.method().command(), round));
         }
         return names.reversed();
     }
 
     /** The preferred answers come after the demonstrations, because a model writes like the rows that it saw last. */
     private List<StageDraft> sft(Model base) {
-        int demonstrations = data.rows().count(StageRows.DEMONSTRATIONS);
-        int preferred = data.rows().count(StageRows.PREFERRED);
+        int demonstrations = count(StageRows.DEMONSTRATIONS);
+        int preferred = count(StageRows.PREFERRED);
         RlhfStage role = new RlhfStage.Sft(demonstrations + preferred);
         if (demonstrations == 0) { return List.of(stage(SFT).model(base).data(StageRows.PREFERRED).choose(role)); }
         if (preferred == 0) { return List.of(stage(SFT).model(base).data(StageRows.DEMONSTRATIONS).choose(role)); }
@@ -170,48 +199,47 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     /** Later rounds pair the last policy with its start, because two samples of a collapsed policy would tie. */
     private StageDraft rate(int round) {
         StageDraft stage = sampling(name(RATE, round), StageRows.PROMPTS)
-                .model(round == 1 ? afterSft() : afterSft().trainedIn(name(data.method().command(), round - 1)))
-                .set("rater", named.rater()).set("ratings", named.answersPerRound())
+                .model(round == 1 ? afterSft() : afterSft().trainedIn(name(job.method().command(), round - 1)))
+                .set("rater", named().rater()).set("ratings", named().answersPerRound())
                 .maxCompletionLength(answerTokens());
         if (round > 1) { stage.model("rival", start(round - 1)); }
-        int earlier = named.previous().map(RatedRun::new).map(RatedRun::answers).orElse(0)
-                + (round - 1) * named.answersPerRound();
+        int earlier = job.rounds().earlierRatings() + (round - 1) * named().answersPerRound();
         if (earlier > 0) { stage.set("earlier_ratings", earlier); }
         return stage.complete();
     }
 
     private int answerTokens() {
-        return named.maxCompletionLength().orElseGet(() -> data.longestAnswer() == 0
+        return named().maxCompletionLength().orElseGet(() -> job.rows().longestAnswer() == 0
                 ? RlhfChoice.ANSWER_TOKENS.count()
-                : new RlhfStage.Policy(data.longestAnswer()).completionLength());
+                : new RlhfStage.Policy(job.rows().longestAnswer()).completionLength());
     }
 
     /** Adds a file of the rating stages in these rounds to a key. */
     private StageDraft rated(StageDraft stage, String key, String file, int first, int last) {
-        for (int round = first; round <= Math.min(last, named.ratingRounds()); round++) {
+        for (int round = first; round <= Math.min(last, named().ratingRounds()); round++) {
             String rate = name(RATE, round);
-            stage.addRows(key, PipelinePlan.reference(file.equals(Stage.ROWS) ? rate : rate + "/" + file),
-                    new ExpectedRatings(data.rows(), named.answersPerRound(), answerTokens()).standIn(rate, file));
+            String reference = PipelinePlan.reference(file.equals(Stage.ROWS) ? rate : rate + "/" + file);
+            stage.addRows(key, reference,
+                    planning.map(each -> new ExpectedRatings(each.rows(), named().answersPerRound(),
+                            answerTokens()).standIn(rate, file)).orElse(Path.of(reference)));
         }
         return stage;
     }
 
     private StageDraft imitate(int round) {
         StageDraft stage = stage(name(IMITATE, round)).model(start(round - 1)).set(RlhfChoice.NO_SPLIT);
-        if (data.plain()) { stage.plainText(); }
+        if (job.rows().plain()) { stage.plainText(); }
         return rated(stage, "data", RatingStage.PREFERRED, round, round)
-                .choose(new RlhfStage.Sft(named.answersPerRound() / 2));
+                .choose(new RlhfStage.Sft(named().answersPerRound() / 2));
     }
 
     /** Each reward model starts from its base, and learns all pairs so far. */
     private StageDraft reward(int round) {
         StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS).data(StageRows.EARLIER);
-        if (data.plain() && named.ratingRounds() > 0 && !hasEncoder()) { stage.plainText(); }
+        if (job.rows().plain() && named().ratingRounds() > 0 && !job.chosen().encoder()) { stage.plainText(); }
         rated(stage, "data", Stage.ROWS, 1, round);
         return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round));
     }
-
-    private boolean hasEncoder() { return TaskReader.isEncoder(rewardBase().standIn()); }
 
     private StageDraft scorer(StageDraft stage) {
         return stage.model(rewardBase()).choose(new RlhfStage.RewardModel());
@@ -220,80 +248,77 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private StageDraft gate(int round) {
         String heldOut = StageRows.heldOut(StageRows.PAIRS);
         // A few pairs are not divided. They can all test the user's model, because no stage trains it.
-        boolean few = !named.trainsRewardModel() && data.rows().count(heldOut) < Task.heldOutOf(Task.LEAST_PROMPTS);
+        boolean few = !named().trainsRewardModel() && count(heldOut) < Task.heldOutOf(Task.LEAST_PROMPTS);
         StageDraft stage = stage(name(GATE, round)).rewardModel(rewardModel(round).orElseThrow()).rows("data", heldOut);
         if (few) { stage.rows("data", StageRows.PAIRS); }
         rated(stage.rows("data", StageRows.heldOut(StageRows.EARLIER)), "data", RatingStage.HELD_OUT, 1, round);
         rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
         costModel().ifPresent(model -> stage.costModel(model).rows("safety_data", StageRows.heldOut(StageRows.SAFETY)));
-        return stage.set(named.rater().isEmpty() ? RlhfChoice.FAIL_IF_LENGTH_SUFFICES : RlhfChoice.PASS_IF_DOUBTFUL)
+        return stage.set(named().rater().isEmpty() ? RlhfChoice.FAIL_IF_LENGTH_SUFFICES : RlhfChoice.PASS_IF_DOUBTFUL)
                 .complete();
     }
 
     private StageDraft policy(int round) {
-        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).model(start(round));
+        StageDraft stage = sampling(name(job.method().command(), round), StageRows.PROMPTS).model(start(round));
         rewardModel(round).ifPresent(stage::rewardModel);
         if (stage.gives("reward_model")) {
             Notice.warning("settings", stage.name() + " uses a reward model that no gate tests. Give --reward_model"
-                    + " instead, which also replaces the stage reward").sendTo(common.notes());
+                    + " instead, which also replaces the stage reward").sendTo(notes());
         }
-        stage.addRewards(named.rules());
-        if (named.raterRewards()) {
-            stage.set("ratings_folder", PipelineFile.nameIn(named.out(),
-                    RatingFolder.ofStage(named.out().resolve(stage.name())).toString()));
+        stage.addRewards(named().rules());
+        if (named().raterRewards()) {
+            stage.set("ratings_folder", String.join("/", PipelineFile.FOLDER, AnnotationFolder.ROUNDS, stage.name()));
         }
         // With safety labels, the reward model punishes refusals. Imitation keeps them.
         if (costModel().isPresent() || stage.hasPtxSettings()) { stage.rows("ptx_data", StageRows.PREFERRED); }
         costModel().ifPresent(model -> stage.costModel(model).thresholdFrom(name(GATE, round)));
-        if (named.maxCompletionLength().isPresent() || data.longestAnswer() == 0) {
+        if (named().maxCompletionLength().isPresent() || job.rows().longestAnswer() == 0) {
             stage.maxCompletionLength(answerTokens());
         }
-        if (!data.plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
-        return stage.choose(new RlhfStage.Policy(data.longestAnswer(), RatingBudget.completions(named)));
+        if (!job.rows().plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
+        return stage.choose(new RlhfStage.Policy(job.rows().longestAnswer(), RatingBudget.completions(named())));
     }
 
     /** The rater judges if there is one, and otherwise the rewards of the last policy. */
     private StageDraft compare(StageDraft policy) {
         StageDraft stage = sampling(COMPARE, StageRows.heldOut(StageRows.PROMPTS)).model(input()).copy(SAMPLING, policy)
                 .models("candidates", results().reversed().stream().map(input()::trainedIn).toList());
-        if (named.rater().isEmpty()) {
+        if (named().rater().isEmpty()) {
             stage.rewardModel(rewardModel(rounds()).orElseThrow())
                     .copy(List.of(REWARD, "reward_model", "reward_label", "reward_weights"), policy);
         } else {
-            stage.set("rater", named.rater());
-            rewardModel(rounds()).filter(_ -> !named.rater().equals(Rater.PEOPLE))
+            stage.set("rater", named().rater());
+            rewardModel(rounds()).filter(_ -> !named().rater().equals(Rater.PEOPLE))
                     .ifPresent(model -> stage.rewardModel(model).set(RlhfChoice.BEST_OF));
         }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
         stage.copy(List.of("penalise_copies"), policy);
         costModel().ifPresent(stage::costModel);
-        if (!data.plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
+        if (!job.rows().plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
         stage.rows("preferences", StageRows.PAIRS).rows("preferences", StageRows.EARLIER);
         rated(stage, "preferences", Stage.ROWS, 1, rounds()).complete();
-        if (!named.rater().isEmpty()) {
-            RatingBudget.plan(named, policy, stage, 1 + results().size(), data.rows(), answerTokens())
-                    .forEach(notice -> notice.sendTo(common.notes()));
-        }
+        planning.filter(_ -> !named().rater().isEmpty()).ifPresent(each -> RatingBudget
+                .plan(each.local(), policy, stage, 1 + results().size(), each.rows(), answerTokens())
+                .forEach(notice -> notice.sendTo(each.notes())));
         return stage;
     }
 
     /** A stage in which models answer prompts. */
     private StageDraft sampling(String name, String prompts) {
         StageDraft stage = stage(name).data(prompts).set(RlhfChoice.SKIP_LONG_PROMPTS);
-        if (named.dividesPrompts()) { stage.set("prompt_field", "prompt"); } // no column may join it a second time
-        if (data.plain()) { stage.plainText(); }
+        if (named().dividesPrompts()) { stage.set("prompt_field", "prompt"); } // no column may join it a second time
+        if (job.rows().plain()) { stage.plainText(); }
         return stage;
     }
 
     private StageDraft stage(String name) {
-        Stage kind = Objects.requireNonNull(kinds(named, data.method()).get(name));
+        Stage kind = Objects.requireNonNull(kinds(named(), job.method()).get(name));
         // An encoder reads plain texts, and the gate uses the template that the reward model has saved.
-        boolean ownTemplate = kind instanceof Gate || kind.makes() == Stage.Makes.REWARD_MODEL && hasEncoder();
-        Predicate<String> exists = other -> other.equals(GATE) ? hasGate() : data.rows().count(StageRows.PREFERRED) > 0;
-        StageDraft stage = new StageDraft(name, kind, common,
-                flags(common.overrides(), name, kind, exists, ownTemplate));
-        if (!ownTemplate && !named.chatTemplate().isEmpty()) { stage.set("chat_template", named.chatTemplate()); }
-        if (name.matches(UNCHECKED)) { return stage.set(RlhfChoice.NO_VERDICT); }
+        boolean ownTemplate = kind instanceof Gate
+                || kind.makes() == Stage.Makes.REWARD_MODEL && job.chosen().encoder();
+        StageDraft stage = new StageDraft(name, kind, this, flags(name, kind, ownTemplate));
+        if (!ownTemplate && !named().chatTemplate().isEmpty()) { stage.set("chat_template", named().chatTemplate()); }
+        if (isUnchecked(name)) { return stage.set(RlhfChoice.NO_VERDICT); }
         return rounds() > 0 && kind.makes() == Stage.Makes.POLICY ? stage.set(RlhfChoice.DEFERRED_VERDICT) : stage;
     }
 

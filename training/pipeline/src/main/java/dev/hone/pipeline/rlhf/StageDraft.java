@@ -1,13 +1,13 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.config.UrlKeys;
 import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.plan.ChosenSettings;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.plan.PipelinePlan;
@@ -32,7 +32,8 @@ final class StageDraft {
 
     private final String name;
     private final Stage kind;
-    private final Common common;
+    private final RlhfStages stages;
+    private final RlhfSettings settings;
     private final Map<String, Object> section;
     /** By key, existing files that replace the files that the stage will read. */
     private final Map<String, Object> standIns = new HashMap<>();
@@ -41,21 +42,27 @@ final class StageDraft {
     private Optional<RunEstimate> estimate = Optional.empty();
     private Section given;
 
-    /** @param kept the name in the file for the folder in which the stages will find the rows */
-    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, String kept, Consumer<String> notes,
-            StandIns models, PipelineSite site) {}
+    /**
+     * The means to choose the settings of a new job.
+     *
+     * @param local the task with the folders of its models
+     * @param rows they are not yet in their place
+     */
+    record Planning(RlhfSettings local, StageRows rows, Consumer<String> notes, StandIns models, PipelineSite site) {}
 
     /** A model as the file names it, and an existing one with the same shape and tokenizer. */
     record Model(String name, Path standIn) {
         Model trainedIn(String stage) { return new Model(PipelinePlan.reference(stage), standIn); }
     }
 
-    StageDraft(String name, Stage kind, Common common, Section given) {
+    StageDraft(String name, Stage kind, RlhfStages stages, Section given) {
         this.name = name;
         this.kind = kind;
-        this.common = common;
+        this.stages = stages;
+        this.settings = stages.job().settings();
         this.section = Results.row("command", kind.name());
         this.given = given;
+        standIns.put("out", settings.out().resolve(name));
         if (!name.equals(kind.name())) { set("name", name); }
     }
 
@@ -70,8 +77,8 @@ final class StageDraft {
         return problems;
     }
 
-    static ChosenSettings chosen(List<StageDraft> stages) {
-        return new ChosenSettings(stages.stream().collect(Collectors.toMap(each -> each.name, each -> each.chosen)));
+    static Map<String, Map<String, Object>> chosen(List<StageDraft> stages) {
+        return stages.stream().collect(Collectors.toMap(each -> each.name, each -> each.chosen));
     }
 
     /** The estimates that the choices of settings have made, by stage. */
@@ -83,15 +90,15 @@ final class StageDraft {
 
     String name() { return name; }
 
-    /** The values for the file. Paths inside the pipeline's folder are relative to it. */
+    /** The values for the file. Paths inside the pipeline's folder are relative to it, and URLs have no keys. */
     Map<String, Object> section() {
         Map<String, Object> values = new LinkedHashMap<>(section);
-        UnaryOperator<Object> relative = name -> PipelineFile.nameIn(common.settings().out(), name.toString());
+        UnaryOperator<Object> relative = name -> PipelineFile.nameIn(settings.out(), name.toString());
         inputKeys.forEach(key -> values.computeIfPresent(key,
                 (_, value) -> value instanceof List<?> list
                         ? list.stream().map(relative).toList()
                         : relative.apply(value)));
-        return values;
+        return UrlKeys.masked(values);
     }
 
     /** The settings of a training after {@link #choose}. */
@@ -131,21 +138,23 @@ final class StageDraft {
 
     boolean gives(String key) { return given.keys().contains(key); }
 
-    /** Whether the user has set a key such as {@code ptx_coef}. */
-    boolean hasPtxSettings() { return given.keys().stream().anyMatch(key -> key.startsWith("ptx")); }
+    boolean hasPtxSettings() { return Stream.of("ptx_data", "ptx_coef", "ptx_batch_size").anyMatch(this::gives); }
 
     void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
 
     /** The stage reads derived files, so it cannot find the model that has served a recorder's requests. */
-    static void compareWithServed(List<StageDraft> stages, List<String> inputs) {
+    static void compareWithServed(List<StageDraft> stages, List<String> inputs, Consumer<String> notes) {
         List<StageDraft> open = stages.stream()
                 .filter(each -> each.isChecked() && !each.given.keys().contains(BASELINE))
                 .toList();
         if (open.isEmpty()) { return; }
         ReplacedModel
                 .served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL,
-                        notice -> notice.sendTo(open.getFirst().common.notes()))
-                .ifPresent(served -> open.forEach(each -> each.set(BASELINE, served.folder().toString())));
+                        notice -> notice.sendTo(notes))
+                .ifPresent(served -> open.forEach(each -> {
+                    each.chosen.put(BASELINE, served.folder().toString());
+                    each.section.putAll(each.chosen);
+                }));
     }
 
     private boolean isChecked() {
@@ -157,34 +166,41 @@ final class StageDraft {
 
     void plainText() { section.putIfAbsent("chat_template", "none"); }
 
-    /** Completes a training with the settings that the rules choose for its role. */
+    /** Completes a training with the settings that are chosen for its role. */
     StageDraft choose(RlhfStage role) {
-        if (common.settings().skipBadRows()) { set("skip_bad_rows", true); }
+        if (settings.skipBadRows()) { set("skip_bad_rows", true); }
         if (!(role instanceof RlhfStage.Policy)) {
-            given = AdapterFlags.withoutCommonMerge(given, common.overrides(), name, kind.reader());
+            given = AdapterFlags.withoutCommonMerge(given, stages.overrides(), name, kind.reader());
         }
-        // a former run has no influence
-        standIns.putAll(Map.of("out", common.settings().out().resolve(name), "overwrite", true));
-        int ranks = common.site().ranks(StageRanks.of(List.of(given), _ -> {}).devices());
-        TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
-                new TrainingChoice.Site(common.site().files(), model -> common.site().hardware(model, ranks)));
-        if (role instanceof RlhfStage.Sft && Boolean.FALSE.equals(choice.settings().get(AdapterFlags.MERGE))
-                && !AdapterFlags.allowContinuing(given, common.overrides(), kind.reader())) {
-            common.notes().accept("stage " + name + " merges its adapter, because another stage trains other weights");
-            return set(AdapterFlags.MERGE, true).choose(role);
-        }
-        common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
-        choice.notices().forEach(each -> each.sendTo(common.notes()));
-        estimate = choice.estimate();
-        estimate.ifPresent(run -> common.models().add(PipelinePlan.reference(name), run.plan()));
-        complete(choice.methodReader());
+        standIns.put("overwrite", true); // a run in the stage's folder has no influence
+        stages.planning().ifPresentOrElse(planning -> choose(role, planning),
+                () -> chosen.putAll(stages.job().chosen().of(name)));
+        chosen.keySet().removeIf(this::gives);
+        complete(kind.reader().preset(chosen, TrainingChoice.ORIGIN));
         StageRanks.KEYS.forEach(key -> given.text(key).ifPresent(value -> set(key, value)));
-        if (common.overrides().values(name, kind.reader(), List.of(TimeBudget.KEY)).text(TimeBudget.KEY).isEmpty()) {
+        if (stages.overrides().values(name, kind.reader(), List.of(TimeBudget.KEY)).text(TimeBudget.KEY).isEmpty()) {
             section.remove(TimeBudget.KEY); // the file has the budget of all stages at its top
         }
-        chosen.putAll(choice.settings());
         section.putAll(chosen);
         return this;
+    }
+
+    private void choose(RlhfStage role, Planning planning) {
+        int ranks = planning.site.ranks(StageRanks.of(List.of(given), _ -> {}).devices());
+        TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
+                new TrainingChoice.Site(planning.site.files(), model -> planning.site.hardware(model, ranks)));
+        if (role instanceof RlhfStage.Sft && Boolean.FALSE.equals(choice.settings().get(AdapterFlags.MERGE))
+                && !AdapterFlags.allowContinuing(given, stages.overrides(), kind.reader())) {
+            planning.notes.accept("stage " + name + " merges its adapter, because another stage trains other weights");
+            chosen.put(AdapterFlags.MERGE, true);
+            set(AdapterFlags.MERGE, true).choose(role, planning);
+            return;
+        }
+        planning.notes.accept("stage " + name + ": " + String.join(" ", choice.flags()));
+        choice.notices().forEach(each -> each.sendTo(planning.notes));
+        estimate = choice.estimate();
+        estimate.ifPresent(run -> planning.models.add(PipelinePlan.reference(name), run.plan()));
+        chosen.putAll(choice.settings());
     }
 
     /** Completes a stage without chosen settings. */
@@ -192,10 +208,9 @@ final class StageDraft {
 
     /** Checks and adds the user's values. Keys of other tools stay text. */
     private StageDraft complete(ConfigReader reader) {
-        if (!common.settings().groupBy().isEmpty() && isChecked() && reader.keys().contains("group_by")) {
+        if (!settings.groupBy().isEmpty() && isChecked() && reader.keys().contains("group_by")) {
             set("group_by", RowGroups.COLUMN);
         }
-        standIns.putIfAbsent("out", common.settings().out().resolve(name));
         Config config = read(reader);
         inputKeys = config.inputs().keySet();
         Map<String, Object> values = config.toMap();
@@ -208,16 +223,18 @@ final class StageDraft {
         Map<String, Object> values = new LinkedHashMap<>(section);
         values.keySet().removeAll(List.of("command", "name"));
         values.putAll(standIns);
-        section.forEach(
-                (key, value) -> common.models().find(value.toString()).ifPresent(model -> values.put(key, model)));
+        section.forEach((key, value) -> stages.planning().flatMap(planning -> planning.models.find(value.toString()))
+                .ifPresent(model -> values.put(key, model)));
         return reader.preset(values, ORIGIN).bind(StageRanks.removeFrom(given), Section.of(Map.of(), ORIGIN));
     }
 
     /** Adds a file of {@link StageRows} to a key, if it has rows. */
     StageDraft rows(String key, String rows) {
-        if (common.rows().count(rows) == 0) { return this; }
+        if (stages.job().rows().count(rows) == 0) { return this; }
+        Path folder = stages.planning().map(planning -> planning.rows.folder())
+                .orElse(settings.out().resolve(Rlhf.DATA));
         String file = StageRows.file(rows);
-        return addRows(key, common.kept() + "/" + file, common.rows().folder().resolve(file));
+        return addRows(key, PipelineFile.FOLDER + "/" + folder.getFileName() + "/" + file, folder.resolve(file));
     }
 
     StageDraft addRows(String key, String file, Path standIn) {

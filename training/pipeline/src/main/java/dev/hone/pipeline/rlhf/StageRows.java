@@ -56,13 +56,13 @@ public final class StageRows {
 
     int count(String name) { return counts.getOrDefault(name, 0); }
 
-    /** The names of the files that were written, without their extension. */
-    Set<String> names() { return counts.keySet(); }
+    Map<String, Integer> counts() { return counts; }
+
+    /** The names of the files that were written. */
+    List<String> files() { return counts.keySet().stream().map(StageRows::file).toList(); }
 
     /** Whether SFT has rows. */
     boolean hasAnswers() { return count(DEMONSTRATIONS) + count(PREFERRED) > 0; }
-
-    boolean hasPairs() { return count(PAIRS) + count(heldOut(PAIRS)) > 0; }
 
     public boolean holdsOut(Sample row) { return heldOut.contains(row); }
 

@@ -20,11 +20,11 @@ public enum OutFiles {
             (model|model-averaged|critic|cost_critic|checkpoint-healthy)(-adapter)?/* checkpoint-\\d+/*"""),
     /** A pipeline, without the folders of its stages. */
     PIPELINE("""
-            pipeline.(json|html|log) (progress|time|verdict|chosen).json tokens.cache *.launch.yaml
+            pipeline.(json|html|log) (progress|time|verdict).json tokens.cache *.launch.yaml
             model(-adapter)?/*"""),
     /** What {@code hone rlhf} adds to its pipeline. */
     RLHF("""
-            pipeline.yaml inputs.json data.tmp ratings/rules.json
+            pipeline.yaml rlhf.json data.tmp ratings/rules.json
             data/(demonstrations|preferred|pairs|earlier-pairs|safety|prompts)(-held-out)?.jsonl"""),
     /** What {@code hone quickstart} adds to its pipeline. */
     QUICKSTART("""
@@ -90,7 +90,8 @@ public enum OutFiles {
             case RUN -> StoredManifest.read(root).isOfRun()
                     || new RunFolder(root).checkpoints().stream().anyMatch(OutFiles::isCheckpoint);
             case PIPELINE -> json(root, StoredManifest.PIPELINE).path("stages").isObject() || RLHF.marks(root);
-            case RLHF -> firstLine(root, "pipeline.yaml").matches("#.*hone rlhf.*");
+            case RLHF ->
+                json(root, "rlhf.json").has("digests") || firstLine(root, "pipeline.yaml").matches("#.*hone rlhf.*");
             case QUICKSTART -> firstLine(root, "quickstart.yaml").matches("#.*quickstart.*");
             case STAGE -> json(root, "gate.json").has("accuracy_low")
                     || json(AtomicFiles.folderOf(root), StoredManifest.PIPELINE).path("stages")

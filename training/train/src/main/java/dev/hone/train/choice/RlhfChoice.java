@@ -52,8 +52,6 @@ public enum RlhfChoice {
     SIMILAR_PROMPT_PAIRS("similar_prompt_pairs", 0.5),
     /** The same for the details of an answer. */
     DETAIL_PAIRS("detail_pairs", 1.25),
-    /** Measured: this encoder was trained to match texts to a query, so it reads a prompt better than a small decoder. */
-    ENCODER("reward_base", RlhfChoice.ENCODER_NAME),
     /** Measured: the encoder's share of the rate for facts. */
     ENCODER_RATE(0.65),
     /** A smaller policy is a toy with a language of its own, which the encoder cannot read. */
@@ -123,6 +121,7 @@ public enum RlhfChoice {
     /** An automatic rater also tests the picks of the reward model, with the number in the printed hone serve. */
     BEST_OF("best_of", 6);
 
+    /** Measured: this encoder was trained to match texts to a query, so it reads a prompt better than a small decoder. */
     public static final String ENCODER_NAME = "cross-encoder/ms-marco-MiniLM-L6-v2";
 
     private final String key;

@@ -139,10 +139,4 @@ public final class InputDigests {
     public static String sha256(Stream<String> parts) {
         return FileDigest.sha256(parts.collect(Collectors.joining("\0", "", "\0")).getBytes(StandardCharsets.UTF_8));
     }
-
-    /** Whether two values of a setting differ only in the folders of their paths. For runs without these digests. */
-    public static boolean haveSameNames(String value, String other) {
-        Pattern folders = Pattern.compile("(?<![^\\[,=(])[^\\[,=(]*[/\\\\]");
-        return folders.matcher(value).replaceAll("").equals(folders.matcher(other).replaceAll(""));
-    }
 }
