@@ -94,6 +94,13 @@ class LongRowsTest {
     }
 
     @Test
+    void aRowBeyondAllTokenizersIsRefused() {
+        LongSamples.requireReadable(demonstration(log(3_000_000)));
+        assertThatThrownBy(() -> LongSamples.requireReadable(demonstration(log(5_000_000))))
+                .hasMessageContaining("expected at most 4000000");
+    }
+
+    @Test
     void aPromptIsRefused() {
         assertThatThrownBy(() -> new PromptEncoder(tokenizer, Optional.empty(), 32_768).encode(log(900_000)))
                 .isInstanceOf(DataException.class).hasMessageContaining("900012 characters");

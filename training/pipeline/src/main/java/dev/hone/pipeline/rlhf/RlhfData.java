@@ -25,6 +25,7 @@ import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.rating.Ratings;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.encode.LongSamples;
 import dev.hone.text.encode.LossMode;
 import dev.hone.train.data.CallArguments;
 import dev.hone.train.data.HeldOutPrompts;
@@ -64,6 +65,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 Map.of("columns", settings.columns(), "rating_scale", settings.ratingScale()));
         Optional<Dataset> read = Optional.of(judged).filter(_ -> !settings.preferences().isEmpty())
                 .map(data -> preferences(data, labelled, text));
+        read.ifPresent(each -> each.samples().forEach(LongSamples::requireReadable));
         read.ifPresent(each -> Ratings.requireUsed(settings.ratingScale(), each.schema().ratings()));
         Method method = method(methods, read.map(each -> grouped(each, settings)), notes);
         Preferences preferences = read.map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
@@ -260,6 +262,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     private static Dataset read(String name, DataSettings data, ReadOptions options, RlhfSettings settings,
             Consumer<String> notes) {
         Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()), options);
+        read.samples().forEach(LongSamples::requireReadable);
         report(name, grouped(read, settings), _ -> true, notes);
         return read;
     }
@@ -288,6 +291,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 EncodeOptions.of(Integer.MAX_VALUE));
         Dataset measured = new Dataset(RowList.spaced(pairs.samples(), MEASURED), pairs.schema(), pairs.skipped());
         int[] lengths = CallArguments.fit(measured, text.template()).samples().stream()
+                .filter(pair -> LongSamples.characters(pair) <= LongTexts.LONG)
                 .mapToInt(pair -> length(pair, encoder, text)).sorted().toArray();
         return lengths.length == 0 ? 0 : lengths[(int) (NEARLY_ALL * lengths.length)];
     }
@@ -295,13 +299,11 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     /** Without the end token. */
     private static int length(Sample pair, ExampleEncoder encoder, ModelText text) {
         Passage answer = pair.answers().getFirst();
-        IntSupplier alone = () -> text.tokenizer().longTexts().count(answer.text());
-        if (pair.prompt().text().length() + answer.text().length() > LongTexts.LONG) { return alone.getAsInt(); }
         try {
             return encoder.encode(Sample.labelled(pair.prompt(), answer, Label.SCORE, 0), DataKind.GRADED).packed()
                     .trained() - 1;
         } catch (DataException unwritten) { // a stage can have its own template, and checks its rows before any training
-            return alone.getAsInt();
+            return text.tokenizer().encode(answer.text()).length;
         }
     }
 
