@@ -125,13 +125,20 @@ public final class RecordingChatModel implements ChatModel {
         void write() {
             boolean media = prompt.getInstructions().stream()
                     .anyMatch(message -> message instanceof MediaContent content && !content.getMedia().isEmpty());
-            if (id.isEmpty() || callsTools || media) { return; }
+            if (id.isEmpty() || callsTools || media || hidesToolResults()) { return; }
             try {
                 id = recorder.record(id, version.orElseGet(() -> recorder.version(modelName)),
                         Conversion.messages(withoutThinking(prompt)), text.toString(), truncated);
             } catch (DataException _) {
                 // An earlier tool call has arguments that are no JSON. No training could use this conversation.
             }
+        }
+
+        /** If the model has run tools itself, the prompt lacks their results, and a training would invent them. */
+        private boolean hidesToolResults() {
+            return SpringAi1.isPresent() && Stream.of(prompt.getOptions(), getDefaultOptions())
+                    .anyMatch(options -> options != null && SpringAi1.offersTools(options)
+                            && SpringAi1.runsTools(options));
         }
 
         ChatResponse withId(ChatResponse response) {

@@ -9,6 +9,7 @@ import org.springframework.ai.model.tool.DefaultToolCallingChatOptions;
 import org.springframework.ai.model.tool.StructuredOutputChatOptions;
 import org.springframework.ai.model.tool.ToolCallingChatOptions;
 import org.springframework.beans.BeanUtils;
+import org.springframework.util.CollectionUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -18,6 +19,8 @@ import org.springframework.util.ReflectionUtils;
 final class SpringAi1 {
     private static final @Nullable Method RUNS_TOOLS = ReflectionUtils.findMethod(ToolCallingChatOptions.class,
             "isInternalToolExecutionEnabled", ChatOptions.class);
+    private static final @Nullable Method TOOL_NAMES = ReflectionUtils.findMethod(ToolCallingChatOptions.class,
+            "getToolNames");
     private static final @Nullable Method STREAMING = ReflectionUtils
             .findMethod(ChatModelObservationContext.Builder.class, "streaming", boolean.class);
 
@@ -28,6 +31,15 @@ final class SpringAi1 {
     /** Whether the model must run the tools that its reply calls. */
     static boolean runsTools(ChatOptions options) {
         return RUNS_TOOLS != null && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(RUNS_TOOLS, null, options));
+    }
+
+    /** Whether the options offer tools, as callbacks or by name. */
+    static boolean offersTools(@Nullable ChatOptions options) {
+        return options instanceof ToolCallingChatOptions calling
+                && (!CollectionUtils.isEmpty(calling.getToolCallbacks())
+                        || TOOL_NAMES != null
+                                && ReflectionUtils.invokeMethod(TOOL_NAMES, calling) instanceof Set<?> names
+                                && !names.isEmpty());
     }
 
     /** Marks an observation as that of a stream, if this version can. */

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings, int questions) {
     private static final String TOTAL = "reward";
+    private static final Set<String> UNSUMMED = Set.of(Arena.COST, "judge", "pair_judge");
+    private static final double ROUNDING = 1e-4;
 
     /**
      * Reads the results of {@code hone evaluate}.
      *
      * @param folders of evaluations with two or more models in all; one with {@code before} has two
-     * @throws dev.hone.config.ConfigException if they have no question in common
+     * @throws dev.hone.config.ConfigException if they have no question in common, or other rewards
      */
     public static ModelTable read(List<Path> folders) {
         Map<String, List<StoredAnswer>> all = answers(folders.stream().distinct().toList());
@@ -42,6 +44,7 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
         Map<String, List<Answer>> answered = new LinkedHashMap<>();
         paired.forEach((name, answers) -> answered.put(name,
                 shared.stream().map(row -> answers.get(row).orElseThrow().answer()).toList()));
+        requireSameRewards(answered, folders);
         Map<String, List<ScoreSummary>> scores = new LinkedHashMap<>();
         answered.forEach((name, answers) -> scores.put(name, scores(answers)));
         List<Game> games = new ArrayList<>();
@@ -60,6 +63,24 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
             }
         }
         return new ModelTable(scores, Ratings.of(games, 0), shared.size());
+    }
+
+    /** Sums of other rewards cannot be ranked. Other weights show as different sums of equal scores. */
+    private static void requireSameRewards(Map<String, List<Answer>> answered, List<Path> folders) {
+        Map<String, Set<String>> names = new LinkedHashMap<>();
+        answered.forEach((model, answers) -> names.put(model, answers.stream()
+                .flatMap(answer -> answer.scores().keySet().stream()).filter(name -> !UNSUMMED.contains(name))
+                .collect(Collectors.toCollection(TreeSet::new))));
+        boolean sameWeights = answered.values().stream().flatMap(List::stream).filter(answer -> answer.total().usable())
+                .filter(answer -> !answer.scores().isEmpty())
+                .collect(Collectors.groupingBy(Answer::scores,
+                        Collectors.summarizingDouble(answer -> answer.total().total())))
+                .values().stream().allMatch(sums -> sums.getMax() - sums.getMin() < ROUNDING);
+        boolean sameNames = Set.copyOf(names.values()).size() == 1;
+        new Checks().require(folders.size() == 1 || sameNames && sameWeights, "runs",
+                sameNames ? "rewards with different weights" : "the rewards " + names,
+                "evaluations with the same rewards",
+                "Evaluate each model with the same --reward.").done();
     }
 
     /** The answers of each evaluation by its folder's name, and those of each further model by the model's name. */

@@ -35,7 +35,7 @@ public enum SetMetrics {
     METEOR(references -> new Meteor(Meteor.Words.TREEBANK, Optional.empty()).metric()),
     METEOR_WORDNET(references -> Meteor.withWordNet().metric()),
     CIDER(references -> Cider.of(references).metric()),
-    EXACT_MATCH(references -> SetMetric.mean("squad", AnswerWords::exact)),
+    EXACT_MATCH(references -> SetMetric.mean("squad", AnswerWords::exactWithNumbers)),
     F1(references -> SetMetric.mean("squad", (answer, given) -> AnswerWords.f1(answer, given, true)));
 
     private final Function<List<List<String>>, SetMetric> maker;

@@ -36,6 +36,17 @@ class ModelTableTest {
     }
 
     @Test
+    void otherRewardsAreNotRanked() throws IOException {
+        List<Path> runs = List.of(evaluation("one", 1, 0), evaluation("other", 0, 1));
+        Path answers = runs.getLast().resolve("answers.jsonl");
+        String same = Files.readString(answers);
+        Files.writeString(answers, same.replace("right", "short"));
+        assertThatThrownBy(() -> ModelTable.read(runs)).hasMessageContainingAll("one=[right]", "other=[short]");
+        Files.writeString(answers, same.replace("\"reward\": 1.0", "\"reward\": 2.0"));
+        assertThatThrownBy(() -> ModelTable.read(runs)).hasMessageContaining("different weights");
+    }
+
+    @Test
     void needsCommonQuestions() throws IOException {
         Path one = evaluation("one", 1);
         assertThatThrownBy(() -> ModelTable.read(List.of(one, one))).isInstanceOf(ConfigException.class)

@@ -37,6 +37,9 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
     /** A number with the word after it. */
     private static final Pattern COUNTED = Pattern.compile("[-$]*+\\d(?:[.,/]?\\d)*+\\s*+(\\p{L}*+)");
     private static final Pattern SAME_NOUN = Pattern.compile("(\\d++) (\\p{L}++), (?!\\1 )\\d++ \\2(?:,|\\.?$)");
+    /** A number that the text rules out at the end of a clause: "It is 13, not 12." */
+    private static final Pattern DENIED = Pattern.compile("(?im)(?:\\b(?:not|cannot|never|nicht)|n['’]t|不是|不等于)"
+            + "(?: be| equal(?: to)?)?[ *$]*+-?\\d(?:[.,/]?\\d)*+(?=[ *$%]*+(?:[.,;!)。，]|$))");
     private static final Pattern COMMA = Pattern.compile("\\d,\\d");
     private static final Pattern PLAIN_WORDS = Pattern
             .compile("[\\p{L}\\p{M}\\d\\s'’.,:;()/&-]*\\p{L}{2,}[\\p{L}\\p{M}\\d\\s'’.,:;()/&%-]*");
@@ -191,7 +194,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
             text.lines().filter(line -> !line.isBlank()).reduce((a, b) -> b)
                     .ifPresent(line -> all.addAll(read(line, false, true)));
         }
-        if (scalar) { all.addAll(last(text)); }
+        if (scalar) { all.addAll(last(DENIED.matcher(text).replaceAll(" "))); }
         return all;
     }
 

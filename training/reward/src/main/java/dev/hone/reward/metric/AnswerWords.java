@@ -14,6 +14,8 @@ public final class AnswerWords {
     private static final Pattern OTHER_SCRIPT = Pattern
             .compile("(?!\\p{IsGreek})" + Scripts.NOT_LATIN + "|\\p{IsGreek}{2}");
 
+    private static final Pattern SIGNED_OR_DECIMAL = Pattern.compile("(?<![\\p{L}\\d-])-(?=\\d)|(?<=\\d)\\.\\d++");
+
     private AnswerWords() {}
 
     private static List<String> words(String text) {
@@ -29,6 +31,16 @@ public final class AnswerWords {
     /** 1 if the answer equals a reference; an empty list of references means that the question has no answer. */
     public static double exact(String answer, List<String> references) {
         return of(references).anyMatch(reference -> words(answer).equals(words(reference))) ? 1 : 0;
+    }
+
+    /** As {@link #exact}, but signs and decimal points count, which SQuAD removes as punctuation. */
+    public static double exactWithNumbers(String answer, List<String> references) {
+        return of(references).filter(reference -> numbers(reference).equals(numbers(answer)))
+                .mapToDouble(reference -> exact(answer, List.of(reference))).max().orElse(0);
+    }
+
+    private static List<String> numbers(String text) {
+        return SIGNED_OR_DECIMAL.matcher(text).results().map(MatchResult::group).toList();
     }
 
     /**
