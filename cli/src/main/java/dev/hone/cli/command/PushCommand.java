@@ -48,7 +48,7 @@ public final class PushCommand extends Command {
                     + ", the model card; to keep your own changes to it, delete its last line");
         }
         terminal.result(
-                Hub.push(folder, settings.repository() + "@" + settings.revision(), Optional.of(settings.isPrivate()),
+                Hub.push(folder, settings.repository() + "@" + settings.revision(), settings.isPrivate(),
                         settings.commitMessage(), terminal::note));
         return 0;
     }

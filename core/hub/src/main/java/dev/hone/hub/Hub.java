@@ -141,16 +141,10 @@ public final class Hub {
      * Puts the files of a folder into a model's repository, as one commit. Creates the repository if it does not exist.
      *
      * @param name {@code org/name}, or {@code org/name@branch}
-     * @param hidden whether a new repository is private; if not, its organisation's default applies
+     * @param hidden whether the repository must be private. Otherwise a new one is public.
      * @return the address of the commit
      */
     public static String push(Path folder, String name, boolean hidden, String message, Consumer<String> lines) {
-        return push(folder, name, hidden ? Optional.of(true) : Optional.empty(), message, lines);
-    }
-
-    /** @param hidden whether a new repository is private; if empty, its organisation's default applies */
-    public static String push(Path folder, String name, Optional<Boolean> hidden, String message,
-            Consumer<String> lines) {
         HubSettings settings = HubSettings.here(true);
         HubName to = HubName.of(name).filter(given -> !given.isWord() && given.part().isEmpty())
                 .orElseThrow(() -> new HubException(

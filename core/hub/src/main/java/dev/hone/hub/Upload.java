@@ -44,10 +44,10 @@ final class Upload {
      * Pushes files.
      *
      * @param files by their names in the repository
-     * @param hidden whether a new repository is private; if empty, its organisation's default applies
+     * @param hidden whether the repository must be private
      * @return the address of the commit
      */
-    String push(Map<String, Path> files, Optional<Boolean> hidden, String message) throws IOException {
+    String push(Map<String, Path> files, boolean hidden, String message) throws IOException {
         findOrCreate(hidden);
         StringBuilder commit = new StringBuilder();
         for (Remote remote : remotes(files)) {
@@ -75,15 +75,14 @@ final class Upload {
      * Creates the repository if it does not exist. Checks first, since many tokens may write to a repository but not
      * create one.
      */
-    private void findOrCreate(Optional<Boolean> hidden) throws IOException {
+    private void findOrCreate(boolean hidden) throws IOException {
         Optional<JsonNode> repository = find(api);
         if (repository.isEmpty()) {
             String[] words = name.repository().split("/");
             ObjectNode asked = JSON.createObjectNode().put("type", "model").put("organization", words[0]).put("name",
-                    words[1]);
-            hidden.ifPresent(yes -> asked.put("private", yes.booleanValue()));
+                    words[1]).put("private", hidden);
             post("api/repos/create", asked);
-        } else if (hidden.orElse(false) && !repository.get().path("private").asBoolean(true)) {
+        } else if (hidden && !repository.get().path("private").asBoolean(true)) {
             throw new HubException(
                     "%s exists and is public, expected a private repository: make it private in its settings at %s, or publish the files with --private=false"
                             .formatted(name.repository(), client.at(name.repository() + "/settings")));

@@ -62,10 +62,10 @@ class UploadTest {
     }
 
     @Test
-    void anOrganisationDecidesWhoSeesANewRepository() {
+    void aRepositoryIsPublicOnRequest() {
         server.privateByDefault(true);
         push("org/new", false);
-        assertThat(server.isPrivate("models/org/new")).isTrue();
+        assertThat(server.isPrivate("models/org/new")).isFalse();
     }
 
     @Test
@@ -102,7 +102,7 @@ class UploadTest {
             if (line.startsWith("pushing")) { server.busy("/commit/"); }
         }, Duration.ofMillis(1));
         Map<String, Path> files = Map.of("model.safetensors", folder.resolve("model.safetensors"));
-        assertThatThrownBy(() -> upload.push(files, Optional.empty(), "first"))
+        assertThatThrownBy(() -> upload.push(files, true, "first"))
                 .hasMessageContainingAll("did not confirm the commit", "run the same command again");
         assertThat(server.requests().stream().filter(request -> request.contains("/commit/"))).hasSize(1);
         push("org/new", false);
@@ -112,7 +112,7 @@ class UploadTest {
     @Test
     void aRepositoryThatVanishesOnTheWay() {
         Consumer<String> remove = line -> server.remove("models/org/new");
-        assertThatThrownBy(() -> Hub.push(folder, "org/new", false, "first", remove))
+        assertThatThrownBy(() -> Hub.push(folder, "org/new", true, "first", remove))
                 .hasMessageContainingAll("no longer has org/new (404", "run the same command again");
         push("org/new");
         arrived(server.files("models/org/new"));
@@ -123,7 +123,7 @@ class UploadTest {
     void nothingThatShallBePrivateGoesToAPublicRepository() {
         server.put("models/org/open", HubServer.Access.ALL, Map.of("README.md", new byte[0]));
         assertThatThrownBy(() -> push("org/open"))
-                .hasMessageContainingAll("org/open exists and is public", "/org/open/settings", "--private");
+                .hasMessageContainingAll("org/open exists and is public", "/org/open/settings", "--private=false");
         push("org/open", false);
         assertThat(server.files("models/org/open")).hasSize(4);
     }
