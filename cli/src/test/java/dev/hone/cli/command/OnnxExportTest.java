@@ -198,6 +198,8 @@ class OnnxExportTest {
         assertThat(refusal.apply(TinyEncoder.write(folder.resolve("base")), "onnx")).contains("without a head");
         assertThat(refusal.apply(encoder, "q8_0")).contains("--type onnx");
         Files.writeString(Files.createDirectory(out).resolve("config.json"), "mine");
+        assertThat(refusal.apply(encoder, "onnx")).contains("config.json, which this command has not written");
+        Files.move(out.resolve("config.json"), out.resolve("notes.txt"));
         assertThat(refusal.apply(encoder, "onnx")).contains("is no ONNX export");
     }
 

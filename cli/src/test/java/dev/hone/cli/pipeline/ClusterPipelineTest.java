@@ -87,11 +87,11 @@ class ClusterPipelineTest {
     @Test
     void aRefusalOfTheFirstHostEndsAllWithItsCode() throws Exception {
         Path out = folder.resolve("run");
-        Files.createDirectories(out.resolve("model"));
+        Files.writeString(Files.createDirectories(out.resolve("model")).resolve("config.json"), "{}");
         try (Hosts hosts = Hosts.start(TinyRlhf.in(folder).words(out, FLAGS), folder, folder)) {
             assertThat(hosts.first.exitCode()).as(hosts.first.log()).isEqualTo(2);
             assertThat(hosts.second.exitCode()).as(hosts.second.log()).isEqualTo(2);
-            assertThat(hosts.first.log()).contains("the model of another run");
+            assertThat(hosts.first.log()).contains("model/config.json, which this command has not written");
             assertThat(hosts.second.log()).doesNotContain("lost");
         }
     }

@@ -79,6 +79,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
         this.rules = settings.rules();
         this.writer = writer;
         this.notes = notes;
+        OutFolder.keepPrivate(settings.out(), settings.data());
         this.claim = settings.isReview() ? OutFolder.none() : OutFolder.claim(settings.out(), notes, OutFiles.RATINGS);
         try {
             if (settings.isReview()) {

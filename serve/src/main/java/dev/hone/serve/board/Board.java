@@ -87,7 +87,9 @@ public final class Board {
 
     private Map<String, Object> json(ListedRun run) {
         Map<String, Object> json = run.json(starter.flatMap(each -> each.state(run)));
-        if ("stopped".equals(json.get("state")) || "failed".equals(json.get("state"))) {
+        // A process that waits for ratings also holds its folder.
+        boolean idles = "running".equals(json.get("state")) && run.job().map(JobProgress::waits).orElse(true);
+        if (idles || "stopped".equals(json.get("state")) || "failed".equals(json.get("state"))) {
             json.putAll(run.ratings().json(counter));
         }
         run.job().ifPresent(job -> run.describe(job, json));

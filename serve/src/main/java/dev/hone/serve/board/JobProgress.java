@@ -36,6 +36,8 @@ public record JobProgress(List<Stage> stages, double secondsLeft) {
                 json.path("share").asDouble(-1), json.path("seconds").asDouble(0));
     }
 
+    boolean waits() { return stages.stream().anyMatch(each -> each.state.equals("waiting")); }
+
     boolean isDone() { return stages.stream().allMatch(Stage::isOver); }
 
     /** The share of the job that is done: by time if that is known, and otherwise by stages. */

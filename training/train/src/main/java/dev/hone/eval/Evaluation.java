@@ -247,6 +247,7 @@ public final class Evaluation {
      * @throws GateException if a score is below its limit, after the results are written
      */
     public Result run(Consumer<String> notes) {
+        OutFolder.keepPrivate(comparison.out(), data.data());
         try (OutFolder _ = OutFolder.claim(comparison.out(), notes, OutFiles.EVALUATION)) {
             return WarningLog.during(comparison.out(), notes, withScore()::evaluate);
         }

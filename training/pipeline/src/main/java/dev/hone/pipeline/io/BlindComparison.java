@@ -79,7 +79,9 @@ public record BlindComparison(Config config, Consumer<String> notes) {
 
     /** Lets both models answer, one after the other, unless the folder has their answers. */
     public RatingFolder write() {
-        try (OutFolder _ = OutFolder.claim(config.get(Settings.class).out(), notes, OutFiles.RATINGS)) {
+        Settings settings = config.get(Settings.class);
+        OutFolder.keepPrivate(settings.out(), settings.data());
+        try (OutFolder _ = OutFolder.claim(settings.out(), notes, OutFiles.RATINGS)) {
             return ask();
         }
     }

@@ -3,9 +3,13 @@ package dev.hone.train.checkpoint;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
+import dev.hone.config.Described;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.LockFile;
+import dev.hone.config.io.PrivateFolders;
+import dev.hone.config.io.TryParse;
+import dev.hone.text.annotation.AnnotationFolder;
 
 /**
  * A command's claim to its {@code out}. The claim keeps other commands away, and is refused if the command could
@@ -66,6 +70,15 @@ public final class OutFolder implements AutoCloseable {
                 continue;
             }
             refuse(root, others.stream().filter(file -> !kind.recognises(root, file)).toList());
+        }
+    }
+
+    /** Creates a new folder only for its owner if an input has a recorder's texts, because the results quote them. */
+    public static void keepPrivate(Path root, Collection<String> inputs) {
+        if (!Files.exists(root) && inputs.stream()
+                .flatMap(input -> TryParse.path(AnnotationFolder.withoutPart(Described.of(input).name())).stream())
+                .anyMatch(path -> !AnnotationFolder.below(path).isEmpty())) {
+            PrivateFolders.create(root);
         }
     }
 

@@ -33,6 +33,7 @@ record RunHost(TrainingJob.RunContext context, RunFolder folder, RunListeners li
         TrainingJob.RunContext context = TrainingQuestions.find(settings, listener.notices()).map(given::with)
                 .orElse(given);
         if (given.ranks().isFirst()) { Trackers.open(settings.run(), listener.notices()).forEach(listener::add); }
+        OutFolder.keepPrivate(settings.run().out(), settings.data().data());
         return new RunHost(context, RunFolder.open(settings.run().out()), listener, progress, noise, method, time);
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +94,17 @@ class OutFolderTest {
             assertThatThrownBy(() -> OutFolder.requireIdle(folder)).hasMessageContaining("at work");
         }
         claim(OutFiles.PIPELINE).close();
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a folder inherits its rights there")
+    void theResultsOfRecordedTextsArePrivate() throws IOException {
+        write("feedback/first/recorder.json");
+        OutFolder.keepPrivate(folder.resolve("public"), List.of(write("rows.jsonl").toString(), "org/name"));
+        assertThat(folder.resolve("public")).doesNotExist();
+        OutFolder.keepPrivate(folder.resolve("run"), List.of(folder.resolve("feedback") + "#replies(share=0.5)"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("run"))))
+                .isEqualTo("rwx------");
     }
 
     @Test
