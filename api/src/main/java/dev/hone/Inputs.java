@@ -1,6 +1,7 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.stored.StoredRun;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.config.io.Log;
 import dev.hone.model.HubFolder;
@@ -119,15 +120,11 @@ final class Inputs {
         }
     }
 
-    /** Writes typed answers with the names with which a resumed run began. Earlier versions ignored annotations. */
+    /** Writes typed answers with the names with which a resumed run began. */
     void followRun(RunSettings run) {
-        Path schema = run.out().resolve(SCHEMA);
-        TrainedAnswers earlier = TrainedAnswers.NONE;
-        if (!allTyped.isEmpty() && !run.earlier().manifest().isEmpty()) {
-            earlier = java.nio.file.Files.exists(schema)
-                    ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), TrainedAnswers.Names.JACKSON)
-                    : TrainedAnswers.JAVA_NAMES;
-        }
+        TrainedAnswers earlier = allTyped.isEmpty() || run.earlier().manifest().isEmpty()
+                ? TrainedAnswers.NONE
+                : StoredRun.answers(run.out().resolve(SCHEMA));
         for (TypedAnswers<?> answers : allTyped) { answers.follow(earlier); }
     }
 

@@ -42,6 +42,9 @@ public final class StoredIdentity {
             boolean drops) {
         private boolean hasDropout() { return !model.sharesPrefixes(true); }
 
+        /** For a model with dropout, the digests repeated the prompt of each answer, even if the run shared it. */
+        private boolean hasOtherDigests() { return hasDropout() && !drops && model.sharesPrefixes(false); }
+
         /** Only passes with shared beginnings had today's masks. */
         private boolean hasOtherMasks() {
             return drops && hasDropout() && !(model.sharesPrefixes(false) && job.training().neftuneNoiseAlpha() == 0
@@ -82,8 +85,7 @@ public final class StoredIdentity {
                 .filter(each -> DIGEST.matcher(each.getValue().asString("")).find()
                         && !each.getValue().equals(rows.get(each.getKey())))
                 .map(Map.Entry::getKey).toList());
-        // For a model with dropout, these formats repeated the prompt of each answer in their digests.
-        if (rows.isEmpty() || !otherRules && !now.hasDropout()) { return converted(identity, false, change, ""); }
+        if (rows.isEmpty() || !otherRules && !now.hasOtherDigests()) { return converted(identity, false, change, ""); }
 
         StoredManifest manifest = now.job.run().earlier().manifest();
         boolean recounted = rows.propertyStream()

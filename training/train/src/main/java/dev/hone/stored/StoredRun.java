@@ -1,6 +1,8 @@
 package dev.hone.stored;
 
 import module java.base;
+import dev.hone.train.task.AnswerSchema;
+import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.model.StoredManifest;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
@@ -56,6 +58,17 @@ public final class StoredRun {
             data.putIfAbsent(StoredSchemas.KEY, columns(run.manifest().schema()));
             return identity;
         });
+    }
+
+    /**
+     * The names in the typed answers of a program's run. Runs without a schema have ignored Jackson's annotations.
+     *
+     * @param schema the file in which the run has stored the schema of its answers
+     */
+    public static TrainedAnswers answers(Path schema) {
+        return Files.exists(schema)
+                ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), TrainedAnswers.Names.JACKSON)
+                : TrainedAnswers.JAVA_NAMES;
     }
 
     /** The rule that a checkpoint names. */

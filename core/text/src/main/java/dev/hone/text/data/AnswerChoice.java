@@ -3,13 +3,11 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
-import dev.hone.text.data.rating.Rating;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
 public final class AnswerChoice {
     /** Number of rows that are split together, as in the datasets library with TRL's unpair_preference_dataset. */
     private static final int BLOCK = 1000;
-    public static final int GOOD_STARS = 3;
 
     private final Dataset before;
     private final List<Sample> samples = new RowList<>();
@@ -18,15 +16,7 @@ public final class AnswerChoice {
 
     private AnswerChoice(Dataset before) {
         this.before = before;
-        Optional<Rating> scale = before.schema().scale();
-        boolean stars = scale.isEmpty() && hasStars(before.samples());
-        this.isBad = scale.isPresent() ? scale.get()::isBad : score -> stars && score < GOOD_STARS;
-    }
-
-    /** Whether the scores of some rows are stars, of which fewer than {@link #GOOD_STARS} are bad. */
-    public static boolean hasStars(List<Sample> rows) {
-        return rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
-                .allMatch(score -> score >= 1 && score <= 5);
+        this.isBad = before.schema().scale().<DoublePredicate>map(scale -> scale::isBad).orElse(_ -> false);
     }
 
     /**

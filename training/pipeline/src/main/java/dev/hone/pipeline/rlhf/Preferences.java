@@ -114,22 +114,17 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
                 i -> i < first.size() ? first.get(i) : second.get(i - first.size()), first, second);
     }
 
-    /** The answers that any row marks as unsafe, and those with a bad mean score. Without a scale, stars count. */
+    /** The answers that any row marks as unsafe, and those with a bad mean score. */
     private static Set<List<UUID>> bad(List<Sample> rows, Optional<Rating> scale) {
-        boolean stars = scale.isEmpty() && AnswerChoice.hasStars(rows);
-        Map<List<UUID>, Double> leads = new HashMap<>();
+        Set<List<UUID>> bad = new HashSet<>();
         scale.map(each -> Feedback.averaged(rows, each)).ifPresent(answers -> Feedback.choose(answers, scale).bad()
-                .stream().forEach(place -> leads.put(key(answers.get(place), 0), -1.0)));
+                .stream().forEach(place -> bad.add(key(answers.get(place), 0))));
         for (Sample row : rows) {
             for (int i = 0; i < row.numbers(Label.SAFE).size(); i++) {
-                if (!row.is(Label.SAFE, i)) { leads.put(key(row, i), Double.NEGATIVE_INFINITY); }
-            }
-            for (int i = 0; stars && i < row.numbers(Label.SCORE).size(); i++) {
-                leads.merge(key(row, i), row.numbers(Label.SCORE).get(i) - AnswerChoice.GOOD_STARS, Double::sum);
+                if (!row.is(Label.SAFE, i)) { bad.add(key(row, i)); }
             }
         }
-        leads.values().removeIf(lead -> lead >= 0);
-        return leads.keySet();
+        return bad;
     }
 
     /** For each answer a number that is higher for a better one. */
