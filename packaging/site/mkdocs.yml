@@ -85,6 +85,7 @@ nav:
       - Settings of benchmark: settings-benchmark.md
       - Settings of serve: settings-serve.md
       - Routes: routes.md
+      - Limits of input: limits.md
   - Measurements:
       - Results: results.md
       - Performance: performance.md
