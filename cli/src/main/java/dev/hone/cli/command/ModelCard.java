@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
@@ -25,9 +26,17 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
     private static final Set<String> UNTOLD = Set.of("step", "time", "step_seconds", "tokens_per_second", "grad_norm");
 
     /** A new run must replace the card, which would otherwise describe the previous model. */
-    private static final String MADE = "<!-- Made by hone push, which writes this page anew while this line is here. -->\n";
+    private static String lastLine(String text) {
+        return "<!-- Made by hone push, which writes this page anew unless you edit it. "
+                + Sha256.hex(text.getBytes(StandardCharsets.UTF_8)).substring(0, 16) + " -->\n";
+    }
 
-    static boolean isMade(Path card) { return Results.text(card).endsWith(MADE); }
+    /** Whether Hone has written a card, and nobody has edited it. */
+    static boolean isMade(Path card) {
+        String text = Results.text(card);
+        String body = text.substring(0, Math.max(0, text.lastIndexOf("<!--")));
+        return text.equals(body + lastLine(body));
+    }
 
     static ModelCard of(Path folder, String name) {
         RunFolder run = new RunFolder(
@@ -72,12 +81,12 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
         table(text, "Settings", SETTINGS.stream().filter(run::has).map(key -> Map.entry(key, run.path(key))));
         table(text, "Metrics of the last step",
                 metrics.propertyStream().filter(each -> !UNTOLD.contains(each.getKey())));
-        return text.append("\n## Use\n\n```\nhone chat --model ").append(name).append("\n```\n\n").append(adapter
+        text.append("\n## Use\n\n```\nhone chat --model ").append(name).append("\n```\n\n").append(adapter
                 ? "PEFT opens it as well: `AutoPeft"
                 : "It opens in transformers too: `Auto").append(autoClass).append(".from_pretrained(\"").append(name)
                 .append("\")`.\n")
-                .append("\n")
-                .append(MADE).toString();
+                .append("\n");
+        return text + lastLine(text.toString());
     }
 
     /** The value of a setting: a hub name, or only the last part of a path, because the rest belongs to a machine. */

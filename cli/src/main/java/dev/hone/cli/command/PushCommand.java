@@ -44,8 +44,7 @@ public final class PushCommand extends Command {
         if (!Files.exists(folder.resolve(CARD)) || ModelCard.isMade(folder.resolve(CARD))) {
             RunFiles.replace(folder.resolve(CARD),
                     ModelCard.of(folder, settings.repository()).text().getBytes(StandardCharsets.UTF_8));
-            terminal.note("wrote " + folder.resolve(CARD)
-                    + ", the model card; to keep your own changes to it, delete its last line");
+            terminal.note("wrote " + folder.resolve(CARD) + ", the model card");
         }
         terminal.result(
                 Hub.push(folder, settings.repository() + "@" + settings.revision(), settings.isPrivate(),

@@ -85,9 +85,10 @@ class HubNamesTest {
                 "hone chat --model org/taught").doesNotContain(folder.toString());
 
         Path card = run.resolve("model/README.md");
-        Files.writeString(card, "# Former\n" + Files.readAllLines(card).getLast() + "\n");
+        assertThat(ModelCard.isMade(card)).isTrue();
+        Files.writeString(card, Files.readString(card).replace("## Use", "My own words.\n\n## Use"));
         good("push", run.resolve("model").toString(), "org/taught");
-        assertThat(card).content().contains("base_model: org/tiny");
+        assertThat(card).content().contains("My own words.");
         Files.writeString(card, "# My own\n");
         good("push", run.resolve("model").toString(), "org/taught");
         assertThat(server.files("models/org/taught").get("README.md")).asString().isEqualTo("# My own\n");
