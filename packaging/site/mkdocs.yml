@@ -75,6 +75,7 @@ nav:
       - GGUF: gguf.md
       - Generate and chat: generate.md
       - Server: serve.md
+      - Proxies and tunnels: remote.md
   - Other tools:
       - TRL: from-trl.md
       - OpenAI: from-openai.md
