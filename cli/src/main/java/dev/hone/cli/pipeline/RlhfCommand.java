@@ -1,6 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
@@ -47,7 +48,8 @@ public final class RlhfCommand extends Command {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         commands.put("chat", List.of("chat", "--model", model));
         run.rewardModel().ifPresent(scorer -> commands.put("serve",
-                List.of("serve", "--model", model, "--reward_model", scorer, "--best_of", "6")));
+                List.of("serve", "--model", model, "--reward_model", scorer, "--best_of",
+                        String.valueOf(RlhfChoice.BEST_OF.count()))));
         commands.put("export", List.of("export", "--model", model, "--out", model + ".gguf"));
         commands.put("next round", NextRound.command(settings, flags.words(), run.model()));
         return commands;

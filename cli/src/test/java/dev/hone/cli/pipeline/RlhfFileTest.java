@@ -295,6 +295,22 @@ class RlhfFileTest {
     }
 
     @Test
+    void aFolderWithoutARecordTakesChangedFlagsAndKeepsItsChoices() throws IOException {
+        plan(pairs(), "--threads", "1");
+        Path file = folder.resolve("out/pipeline.yaml");
+        Path job = folder.resolve("out/rlhf.json");
+        String before = Files.readString(file);
+        Results.replace(folder.resolve("out/chosen.json"),
+                Map.of("stages", Results.read(job, JsonNode.class).orElseThrow().at("/chosen/stages")));
+        Files.delete(job);
+
+        plan(pairs(), "--resume", "--threads", "2");
+
+        assertThat(file).hasContent(before.replaceAll("(threads:? )1", "$12"));
+        assertThat(job).content().contains("\"max_completion_length\" : 16");
+    }
+
+    @Test
     void theHelpHasTheKeysOfStagesWithoutACommand() {
         assertThat(Cli.run("help", "rate").out()).contains("--rate.key", "keep_truncated");
         assertThat(Cli.run("help", "compare").out()).containsSubsequence("--runs", "--compare.key", "comparisons");

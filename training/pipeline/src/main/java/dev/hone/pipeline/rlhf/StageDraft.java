@@ -176,6 +176,7 @@ final class StageDraft {
         stages.planning().ifPresentOrElse(planning -> choose(role, planning),
                 () -> chosen.putAll(stages.job().chosen().of(name)));
         chosen.keySet().removeIf(this::gives);
+        section.keySet().removeAll(chosen.keySet());
         complete(kind.reader().preset(chosen, TrainingChoice.ORIGIN));
         StageRanks.KEYS.forEach(key -> given.text(key).ifPresent(value -> set(key, value)));
         if (stages.overrides().values(name, kind.reader(), List.of(TimeBudget.KEY)).text(TimeBudget.KEY).isEmpty()) {
