@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
 record ModelBuild(Path sources, Path work, Path resources, String version, Trainer trainer, Consumer<String> log,
         Consumer<String> warnings) {
     private static final String INDEX = "files.txt";
+    /** The first key of {@code verdict.json}. The plugin has no JSON library, because it runs inside Maven. */
+    private static final Pattern WORSE = Pattern.compile("\\s*\\{\\s*\"verdict\"\\s*:\\s*\"worse\"");
 
     /** Runs the command in the folder of the settings, since paths of data files are relative to it. */
     interface Trainer {
@@ -92,6 +95,12 @@ record ModelBuild(Path sources, Path work, Path resources, String version, Train
                         + "); its messages are above");
             }
             Files.writeString(mark, digest);
+        }
+        Path verdict = run.resolve("verdict.json");
+        if (Files.exists(verdict) && WORSE.matcher(Files.readString(verdict)).lookingAt()) {
+            delete(resources.resolve(name));
+            throw new FailedException("the verdict of " + name + " is worse, so the model is not packed. " + verdict
+                    + " has the reason and advice: correct the data, or the settings in " + settings);
         }
         copy(run.resolve("model"), resources.resolve(name));
         if (Files.exists(run.resolve("model/adapter_config.json"))) {

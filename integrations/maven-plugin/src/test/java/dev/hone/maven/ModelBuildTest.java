@@ -96,6 +96,21 @@ class ModelBuildTest {
     }
 
     @Test
+    void aWorseModelFailsEveryBuildAndIsNotPacked() throws Exception {
+        assertThat(build().run()).containsExactly("bot");
+        Path verdict = project.resolve("target/hone/bot/verdict.json");
+        String written = Files.readString(verdict);
+        String worse = written.replaceFirst("(\"verdict\" : )\"\\w+\"", "$1\"worse\"");
+        assertThat(worse).isNotEqualTo(written);
+        Files.writeString(verdict, worse);
+        for (int build = 0; build < 2; build++) {
+            assertThatThrownBy(() -> build().run()).isInstanceOf(ModelBuild.FailedException.class)
+                    .hasMessageContaining("the verdict of bot is worse");
+            assertThat(project.resolve("target/classes/META-INF/hone/bot")).doesNotExist();
+        }
+    }
+
+    @Test
     void aFailedTrainingIsTriedAgain() throws Exception {
         Files.writeString(sources.resolve("bot.yaml"), "model: missing\nlearning_rat: 1\n");
         assertThatThrownBy(() -> build().run()).isInstanceOf(ModelBuild.FailedException.class)
