@@ -27,6 +27,8 @@ record ChatTemplateFolder(Path folder) {
     private static final String KEY = "chat_template";
     /** True in {@code tokenizer_config.json} if the model was trained without the template that such models have. */
     private static final String PLAIN = "hone_plain_text";
+    /** The key of {@link #PAIR} in the same file. sentence-transformers would apply a usual template to its own roles. */
+    private static final String PRIVATE = "hone_pair_template";
     private static final String JINJA = ".jinja";
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tool_use";
@@ -47,7 +49,9 @@ record ChatTemplateFolder(Path folder) {
             """;
 
     /** The template for conversations without tools. */
-    Optional<String> source() { return ownSource().or(this::usual); }
+    Optional<String> source() {
+        return ownSource().or(() -> object(CONFIG).path(PRIVATE).stringValueOpt()).or(this::usual);
+    }
 
     Optional<String> ownSource() {
         return file("chat_template.jinja").or(() -> source("chat_template.json", DEFAULT))
@@ -80,6 +84,11 @@ record ChatTemplateFolder(Path folder) {
     }
 
     void write(String source, Optional<String> toolSource) {
+        if (isPair(source)) {
+            remove();
+            writeConfig(JsonNodes.object(object(CONFIG)).put(PRIVATE, source));
+            return;
+        }
         JsonNode configured = object(CONFIG).path(KEY);
         if (toolSource.isPresent() || !configured.isString() || !configured.stringValue().equals(source)) { remove(); }
         if (toolSource.isEmpty()) {
@@ -91,6 +100,13 @@ record ChatTemplateFolder(Path folder) {
         templates.addObject().put("name", DEFAULT).put("template", source);
         templates.addObject().put("name", TOOLS).put("template", toolSource.get());
         writeConfig(config);
+    }
+
+    private static boolean isPair(String source) { return TemplateDefaults.read(source).body().equals(PAIR); }
+
+    /** Hides the template for pairs from other programs, if the folder has it as a usual one. */
+    void hidePair() {
+        ownSource().filter(ChatTemplateFolder::isPair).ifPresent(source -> write(source, Optional.empty()));
     }
 
     /** Leaves the folder without a template, and without a default one. */
@@ -105,7 +121,7 @@ record ChatTemplateFolder(Path folder) {
             Files.deleteIfExists(folder.resolve(KEY + ".json"));
         });
         ObjectNode config = JsonNodes.object(object(CONFIG));
-        if (config.remove(KEY) != null) { writeConfig(config); }
+        if (config.has(KEY) || config.has(PRIVATE)) { writeConfig(config.remove(List.of(KEY, PRIVATE))); }
     }
 
     private void writeConfig(ObjectNode config) {

@@ -19,6 +19,9 @@ public record ScorerFolder(Path folder) {
     /** Whether a file has a chat template. The default templates of some kinds of models do not count. */
     public boolean hasTemplate() { return new ChatTemplateFolder(folder).ownSource().isPresent(); }
 
+    /** Makes sure that other programs pass a pair to the tokenizer, and not to the template that Hone uses for pairs. */
+    public void hidePairTemplate() { new ChatTemplateFolder(folder).hidePair(); }
+
     /** Whether sentence-transformers has saved the model as a cross-encoder. */
     public boolean isCrossEncoder() {
         return PAIR_KEYS.stream().anyMatch(file("config.json")::has)

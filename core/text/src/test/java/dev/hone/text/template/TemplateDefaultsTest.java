@@ -56,6 +56,24 @@ class TemplateDefaultsTest {
         }
     }
 
+    /** sentence-transformers would render a pair with it, and lose the separator. */
+    @Test
+    void otherProgramsDoNotFindTheTemplateForPairs(@TempDir Path folder) throws IOException {
+        Path words = Files.writeString(folder.resolve("tokenizer_config.json"), "{\"sep_token\": \"[SEP]\"}");
+        Files.writeString(folder.resolve("config.json"), "{\"sbert_ce_default_activation_function\": true}");
+        ChatTemplate pair = ChatTemplate.ofModelFolder(folder).orElseThrow().withDefaults("Rhyme");
+        for (Runnable save : List.<Runnable>of(() -> pair.save(folder), new ScorerFolder(folder)::hidePairTemplate)) {
+            Path earlier = Files.writeString(folder.resolve("chat_template.jinja"), pair.source());
+            save.run();
+            assertThat(earlier).doesNotExist();
+            assertThat(words).content().doesNotContain("chat_template");
+            assertThat(render(ChatTemplate.ofModelFolder(folder).orElseThrow(), USER)).isEqualTo(render(pair, USER))
+                    .contains("Rhyme");
+        }
+        ChatTemplate.remove(folder);
+        assertThat(ChatTemplate.ofModelFolder(folder)).isEmpty();
+    }
+
     @Test
     void aSeparateTemplateForToolsIsSavedToo(@TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve("tokenizer_config.json"), """
