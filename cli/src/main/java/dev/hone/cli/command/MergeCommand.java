@@ -9,6 +9,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.ModelProbe;
@@ -53,11 +54,15 @@ public final class MergeCommand extends Command {
             throw new ModelException("the base " + base + " is an adapter: expected the complete model that "
                     + settings.model() + " belongs to");
         }
+        if (settings.base().isEmpty()) { TrainingRecord.requireBase(settings.model(), base); }
         Quantisation quantisation = settings.asTrained() ? WeightFormat.trained(settings.model()) : Quantisation.NONE;
         if (!quantisation.equals(Quantisation.NONE)) {
             terminal.note("merging into the dequantised weights of the QLoRA run");
         }
-        List<String> warnings = Models.warnings(settings.model(), base, quantisation);
+        List<String> warnings = new ArrayList<>(Models.warnings(settings.model(), base, quantisation));
+        if (!TrainingRecord.hasBase(settings.model(), base)) {
+            warnings.add("the adapter was not trained on " + base + ", so the result is not the trained model");
+        }
         warnings.forEach(warning -> terminal.note(Notice.warning("adapter", warning).line()));
         Optional<ModelProbe> trained = ModelProbe.read(settings.model());
         DType dtype = settings.saveDtype().dtype();

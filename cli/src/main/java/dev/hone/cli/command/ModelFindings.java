@@ -26,9 +26,11 @@ final class ModelFindings {
             findings.add(Finding.ok("family", HubConfig.read(folder).modelType()));
             if (AdapterFolder.isAdapter(folder)) {
                 Optional<String> changed = TrainingRecord.changedBase(folder);
-                findings.add(Finding.check("base", AdapterFolder.base(folder).orElse("") + ", quantisation "
-                        + WeightFormat.trained(folder).kind().name().toLowerCase(Locale.ROOT), changed.isEmpty(),
-                        changed.orElse("")));
+                String base = AdapterFolder.base(folder).orElse("") + ", quantisation "
+                        + WeightFormat.trained(folder).kind().name().toLowerCase(Locale.ROOT);
+                findings.add(changed.map(problem -> new Finding("base", base, "failed", problem))
+                        .orElse(Finding.ok("base", base)));
+                if (changed.isPresent()) { return findings; }
             }
             ModelText text = ModelText.open(folder, "");
             findings.add(Finding.ok("prompt", prompt(text)));

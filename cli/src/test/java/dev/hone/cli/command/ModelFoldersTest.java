@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import static dev.hone.cli.command.TinyBases.hone;
 import static dev.hone.cli.command.TinyBases.words;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
@@ -166,18 +167,29 @@ class ModelFoldersTest {
     }
 
     @Test
-    void aChangedBaseGetsAWarningAndAMissingOneIsNamed() throws IOException {
+    void aChangedBaseIsRefusedAndAMissingOneIsNamed() throws IOException {
         Path base = new TinyBases(folder).base("llama", false, "fp32");
         hone(sft(base, "run", "--train_mode lora"));
         HubFolder.remove(base);
         assertThat(Cli.run(words("score --model", model, "--data", rows)).refusal()).contains(base.toString());
         hone("new --seed 7 --like", base("llama"), "--out", base);
-        assertThat(hone("merge --model", model, "--out", folder.resolve("merged")).err()).contains("warning",
-                "has changed");
+        Path out = folder.resolve("merged");
+        String training = "sft --max_steps 1 --verdict false --train_mode lora --data " + rows + " --out "
+                + folder.resolve("next");
+        assertThat(List.of(words("merge --model", model, "--out", out), words("score --model", model, "--data", rows),
+                words("export --type f16 --model", model, "--out", folder.resolve("a.gguf")),
+                words(training, "--model", model), words(training, "--model", base, "--adapter", model)))
+                .allSatisfy(
+                        command -> assertThat(Cli.run(command).refusal()).contains("have changed", "--base " + base));
+        try (Decoder other = Models.decoder(base, DType.FLOAT32, Device.CPU)) {
+            assertThatThrownBy(() -> Adapter.load(other, model)).hasMessageContaining("have changed");
+        }
+        assertThat(out).doesNotExist();
+        assertThat(hone("merge --model", model, "--base", base, "--out", out).err()).contains("not the trained model");
         assertThat(ModelProbe.read(folder.resolve("merged"))).isEmpty();
         Cli doctor = Cli.run(words("doctor --model", model));
         assertThat(doctor.code()).isOne();
-        assertThat(doctor.out()).contains("has changed", "not the trained model");
+        assertThat(doctor.out()).contains("have changed");
     }
 
     @Test

@@ -146,19 +146,30 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
         return chatTemplate.equals("none") && !schema.startsWith("text (");
     }
 
-    /** A warning if the base that an adapter names is not the one of its training. */
+    /** The problem and its remedies, if the base that an adapter names is not the one of its training. */
     public static Optional<String> changedBase(Path folder) {
         return AdapterFolder.isAdapter(folder)
                 ? changedBase(folder, AdapterFolder.baseFolder(folder))
                 : Optional.empty();
     }
 
-    /** A warning if this base is not the one of an adapter's training. */
-    public static Optional<String> changedBase(Path adapter, Path base) {
-        return read(adapter).baseFingerprint.filter(trained -> !trained.equals(fingerprint(base)))
-                .map(_ -> "the base model " + GgufFolder.weights(base).orElse(base) + " has changed since the adapter "
-                        + adapter
-                        + " was trained, so its answers may differ. Use the files of that time as its base");
+    private static Optional<String> changedBase(Path adapter, Path base) {
+        if (hasBase(adapter, base)) { return Optional.empty(); }
+        Path named = GgufFolder.weights(base).orElse(base);
+        return Optional.of("the base model " + named + " is not the one on which the adapter " + adapter
+                + " was trained: its weights or its config.json have changed. Use the files of that time. To accept"
+                + " another result, run hone merge with --base " + named + ", or remove " + BASE + " from "
+                + adapter.resolve(FILE));
+    }
+
+    /** Whether an adapter was trained on this base. An adapter without a fingerprint accepts any. */
+    public static boolean hasBase(Path adapter, Path base) {
+        return read(adapter).baseFingerprint.map(trained -> trained.equals(fingerprint(base))).orElse(true);
+    }
+
+    /** @throws ModelException if an adapter was trained on another base */
+    public static void requireBase(Path adapter, Path base) {
+        changedBase(adapter, base).ifPresent(problem -> { throw new ModelException(problem); });
     }
 
     /**

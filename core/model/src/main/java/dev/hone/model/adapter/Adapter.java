@@ -7,6 +7,7 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
 import dev.hone.model.head.RewardModel;
@@ -81,12 +82,26 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      *     model
      */
     public static Adapter load(Model model, Path folder) {
+        requireBase(model, folder);
+        return loadOnAnyBase(model, folder);
+    }
+
+    /** A model whose files are gone cannot be compared. */
+    private static void requireBase(Model model, Path folder) {
+        model.backbone().config().folder().filter(Files::isDirectory)
+                .ifPresent(base -> TrainingRecord.requireBase(folder, base));
+    }
+
+    /** Like {@link #load}, but accepts a model on which the adapter was not trained. */
+    @Internal
+    public static Adapter loadOnAnyBase(Model model, Path folder) {
         return load(model, folder, config(model, folder), stored -> stored);
     }
 
     /** Like {@link #load}, for the adapter of a language model on a decoder with a new score head. The head trains too. */
     @Internal
     public static Adapter loadWithNewHead(RewardModel model, Path folder) {
+        requireBase(model, folder);
         NewScoreHead head = new NewScoreHead(model);
         AdapterConfig config = head.config(config(model, folder));
         return load(model, folder, config, stored -> head.tensors(stored, config.spec()));

@@ -112,8 +112,7 @@ public final class GgufExport {
         this.architecture = GgufArchitecture.of(config);
         this.text = AdapterFolder.text(folder);
         this.tokenizer = Tokenizer.load(text);
-        // opening the model warns of a changed base, which cannot give the run's log-probs
-        this.stored = ModelProbe.read(folder).filter(any -> TrainingRecord.changedBase(folder).isEmpty());
+        this.stored = ModelProbe.read(folder);
     }
 
     /**

@@ -31,6 +31,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.text.template.ScorerFolder;
 import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
@@ -69,7 +70,7 @@ public final class Models {
      *
      * @param folder a model folder in Hugging Face format, or an adapter's folder ({@link AdapterFolder})
      * @param dtype compute type, independent of the type in the files
-     * @throws ModelException if files are missing, or if the configuration does not match the tensors
+     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the base of an adapter has changed
      */
     public static Decoder decoder(Path folder, DType dtype, Device device) {
         return decoder(folder, dtype, device, WeightFormat.trained(folder));
@@ -90,20 +91,21 @@ public final class Models {
         return with(restored(Decoder.load(base(folder, quantisation), dtype, device, quantisation), folder), folder);
     }
 
-    /** Finds the base of an adapter, and logs how it differs from that of the training. */
+    /** Finds the base of an adapter, and logs if its quantisation differs from that of the training. */
     private static Path base(Path adapter, Quantisation quantisation) {
         Path base = AdapterFolder.baseFolder(adapter);
         warnings(adapter, base, quantisation).forEach(warning -> Log.notice(Notice.warning("adapter", warning)));
         return base;
     }
 
-    /** The reasons why an adapter on this base, with this quantisation, is not the model that was trained. */
+    /** The reasons why an adapter, with its base in this quantisation, is not the model that was trained. */
     @Internal
     public static List<String> warnings(Path adapter, Path base, Quantisation quantisation) {
-        List<String> warnings = new ArrayList<>(TrainingRecord.changedBase(adapter, base).stream().toList());
+        List<String> warnings = new ArrayList<>();
         Quantisation trained = WeightFormat.trained(adapter);
         if (!WeightFormat.agree(trained, Quantisation.NONE) && !trained.equals(quantisation)) {
-            warnings.add("the adapter " + adapter + " was trained with " + describe(trained) + ", but its base now has "
+            warnings.add("the adapter " + adapter + " was trained with " + describe(trained) + ", but its base " + base
+                    + " now has "
                     + describe(quantisation) + ", so the model differs from the trained one");
         }
         return warnings;
@@ -175,7 +177,7 @@ public final class Models {
     }
 
     private static RewardModel reward(Path adapter, Path base, DType dtype, Device device, Quantisation quantisation) {
-        return reward(adapter, base, new ScorerLoader(base, dtype, device, quantisation));
+        return reward(adapter, base, new ScorerLoader(base, dtype, device, quantisation), Adapter::load);
     }
 
     /**
@@ -213,16 +215,17 @@ public final class Models {
      * {@linkplain Resident#carries carries} the adapter.
      */
     public static RewardModel reward(Path adapter, Resident base) {
-        return reward(adapter, base(adapter, base.quantisation), new ScorerLoader(base.weights, base.model));
+        return reward(adapter, base(adapter, base.quantisation), new ScorerLoader(base.weights, base.model),
+                Adapter::load);
     }
 
-    private static RewardModel reward(Path adapter, Path base, ScorerLoader loader) {
+    private static RewardModel reward(Path adapter, Path base, ScorerLoader loader, BiConsumer<Model, Path> load) {
         HubConfig scoring = AdapterFolder.scoring(adapter, base);
         int labels = Adapter.labels(adapter).orElseGet(() -> ScoreConfig.labels(scoring));
         HeadOptions head = new HeadOptions(labels, ScoreConfig.pooling(scoring), ScoreConfig.padToken(scoring),
                 Optional.of(ScoreConfig.meaning(scoring)), 0, ScoreConfig.roleEmbeddings(scoring));
         ScorerReading reading = ScorerReading.of(adapter, scoring);
-        RewardModel model = with(loader.start(head, Optional.of(scoring)).reading(reading), adapter);
+        RewardModel model = with(loader.start(head, Optional.of(scoring)).reading(reading), adapter, load);
         if (scoring.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
         model.readSaved(scoring);
         return model;
@@ -234,18 +237,20 @@ public final class Models {
      * copied, too; the adapter's files take precedence over the base's.
      *
      * @param out folder for the merged model
-     * @throws ModelException if the adapter does not fit the base or consists of virtual tokens
+     * @throws ModelException if the adapter was trained on another base, or consists of virtual tokens
      */
     public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format) {
+        TrainingRecord.requireBase(adapter, base);
         merge(adapter, base, out, format, WeightFormat.trained(adapter));
     }
 
     /**
      * As {@link #merge(Path, Path, Path, ModelFolder.Format)}, into the dequantised weights. With the quantisation of a
-     * QLoRA run, the result is the model that the run has trained.
+     * QLoRA run, the result is the model that the run has trained. This method accepts any base that fits.
      */
     public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {
         Adapter.requireMergeable(Adapter.spec(adapter));
+        boolean asTrained = TrainingRecord.hasBase(adapter, base) && warnings(adapter, base, codes).isEmpty();
         boolean scores = AdapterFolder.scores(adapter);
         OptionalInt tokens = OptionalInt.empty();
         if (!scores) {
@@ -269,9 +274,7 @@ public final class Models {
         HubFolder.copy(adapter, out, QValueHeads.FILE);
         copyText(adapter, base, out, scores);
         TrainingRecord.read(adapter).merged(MergedQlora.record(base, codes)).write(out);
-        if (warnings(adapter, base, codes).isEmpty()) {
-            ModelProbe.read(adapter).ifPresent(probe -> probe.roundedTo(format.dtype()).write(out));
-        }
+        if (asTrained) { ModelProbe.read(adapter).ifPresent(probe -> probe.roundedTo(format.dtype()).write(out)); }
     }
 
     /** Gives a merged model the tokenizer, the chat template and the end token of its adapter. */
@@ -282,7 +285,10 @@ public final class Models {
         if (Tokenizer.file(out).isEmpty()) { return; }
         Vocabulary vocabulary = Vocabulary.read(out);
         if (!complete) { TrainingRecord.completeTemplate(adapter, out, vocabulary); }
-        if (scores) { return; }
+        if (scores) {
+            new ScorerFolder(out).hidePairTemplate();
+            return;
+        }
         EndTokenFiles.merge(base, out);
         if (!complete) { vocabulary.eos().ifPresent(end -> EndTokenFiles.name(out, end)); }
     }
@@ -299,8 +305,10 @@ public final class Models {
     /** Each layer stays in its file until it is written. Only the codes of a quantised folder are in memory together. */
     static Model forMerging(Path adapter, Path base, Quantisation codes) {
         Supplier<Model> open = () -> CheckpointSource.leaving(new ArrayList<>(), () -> AdapterFolder.scores(adapter)
-                ? reward(adapter, base, DType.FLOAT32, Device.CPU, codes)
-                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter));
+                ? reward(adapter, base, new ScorerLoader(base, DType.FLOAT32, Device.CPU, codes),
+                        Adapter::loadOnAnyBase)
+                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter,
+                        Adapter::loadOnAnyBase));
         boolean rounds = !WeightFormat.agree(codes, Quantisation.NONE) && QuantisedFormat.of(base).isEmpty();
         return rounds ? CheckpointSource.dequantising(open) : open.get();
     }
@@ -310,8 +318,10 @@ public final class Models {
         return base;
     }
 
-    private static <M extends Model> M with(M base, Path adapter) {
-        Closeables.closeOnFailure(base::close, () -> Adapter.load(base, adapter));
+    private static <M extends Model> M with(M base, Path adapter) { return with(base, adapter, Adapter::load); }
+
+    private static <M extends Model> M with(M base, Path adapter, BiConsumer<Model, Path> load) {
+        Closeables.closeOnFailure(base::close, () -> load.accept(base, adapter));
         return base;
     }
 }
