@@ -255,7 +255,7 @@
             <doclint>all,-missing</doclint><quiet>true</quiet><legacyMode>true</legacyMode>
             <!-- The promised types. PublicApiTest generates this list. -->
             <sourceFileIncludes>
-              <include>%regex[dev.hone.(\w+|package-info).java]</include>
+              <include>%regex[dev.hone.(Builders|Classifier|CommonOptions|ComparisonBuilder|Completion|Configurable|Demonstration|Evaluated|EvaluationBuilder|EvaluationOptions|Hone|LabelledAnswer|LanguageModel|MethodBuilder|MethodOptions|ObjectiveOptions|OfflineBuilder|OnlineBuilder|OpenBuilder|Preference|Progress|Query|Ranking|RlhfBuilder|RowReward|SafetyPreference|ScoredAnswer|TaskBuilder|Trained|Training|TrainingBuilder|package-info).java]</include>
               <include>%regex[dev.hone.config.(Config|ConfigReader|Defaults|Dialect|HoneException|Plugin|YamlFile|package-info).java]</include>
               <include>%regex[dev.hone.config.io.(Notice|Notices|package-info).java]</include>
               <include>%regex[dev.hone.decision.(Prediction|package-info).java]</include>
@@ -424,7 +424,11 @@
             <phase>${hone.attach}</phase>
             <goals><goal>jar</goal></goals>
             <!-- The build of the site checks the comments. -->
-            <configuration><doclint>none</doclint></configuration>
+            <configuration>
+              <doclint>none</doclint>
+              <!-- The promised types use others of their module. Javadoc runs in target/reports/apidocs. -->
+              <additionalOptions><option>-sourcepath ../../../src/main/java</option></additionalOptions>
+            </configuration>
           </execution>
         </executions>
       </plugin>

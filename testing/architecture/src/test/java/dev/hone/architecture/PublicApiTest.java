@@ -35,7 +35,7 @@ class PublicApiTest {
                         Collectors.mapping(type -> type.replaceFirst(".*\\.", ""), Collectors.joining("|"))))
                 .entrySet().stream()
                 .map(names -> " ".repeat(14) + "<include>%%regex[%s.(%s|package-info).java]</include>\n"
-                        .formatted(names.getKey(), names.getKey().equals("dev.hone") ? "\\w+" : names.getValue()))
+                        .formatted(names.getKey(), names.getValue()))
                 .collect(Collectors.joining());
         if (writes()) {
             Files.writeString(pom,
