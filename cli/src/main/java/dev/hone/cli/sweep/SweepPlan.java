@@ -8,7 +8,6 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
-import dev.hone.config.io.Notice;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.Objective;
@@ -41,6 +40,9 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
     private static final List<String> REWARDS = List.of("eval_reward", "reward");
     private static final List<String> ACCURACIES = List.of("eval_rewards/accuracies", "eval_accuracy",
             "eval_mean_token_accuracy");
+    private static final Set<String> HELD_OUT_KEYS = Set.of("eval_split", "dataset_text_field", "messages_field",
+            "prompt_field", "completion_field", "prompt_tokens", "dialogue_format", "chat_template", "max_length",
+            "truncation_mode", "completion_only_loss", "assistant_only_loss");
 
     /** @throws ConfigException with the mistakes of all trials, before the first one runs */
     static SweepPlan read(Command.Call call, Terminal terminal) {
@@ -66,19 +68,27 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                     + " reduction_factor."));
         }
         SweepSpace space = SweepSpace.of(base, method.reader());
-        List<String> rows = new ArrayList<>(ConfigReader.of(DataSettings.class).keys());
-        rows.retainAll(space.keys());
-        if (!rows.isEmpty()) {
-            terminal.note(
-                    Notice.warning("sweep", String.join(", ", rows) + " may change the held-out rows too, which makes"
-                            + " their losses incomparable").line());
-        }
         Section shared = base.without(space.keys().toArray(String[]::new));
         RunSettings run = ConfigReader.of(RunSettings.class).pick(shared).get(RunSettings.class);
+        // The trials of a resumed sweep are already trained.
+        if (settings.metric().isEmpty() && !(run.resume() && Files.exists(run.out()))) {
+            requireComparable(base, space);
+        }
         Section common = base.without("out", "resume", "overwrite");
         return new SweepPlan(settings, common, run,
                 new Trials(method, common, run).read(space.trials(settings.nTrials(), settings.sweepSeed()), settings),
                 metrics(method, settings, space.keys()));
+    }
+
+    private static void requireComparable(Section base, SweepSpace space) {
+        for (String key : space.keys()) {
+            if (HELD_OUT_KEYS.contains(key)) {
+                throw new ConfigException(base.problem(key,
+                        "one value, because it changes the held-out rows or their tokens",
+                        "The trial with the easiest tokens would win. Compare such runs with hone evaluate, or name a"
+                                + " --metric that does not depend on them."));
+            }
+        }
     }
 
     private static List<String> metrics(Stage method, SweepCommand.Settings settings, List<String> swept) {

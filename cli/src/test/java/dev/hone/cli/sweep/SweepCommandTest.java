@@ -110,8 +110,15 @@ class SweepCommandTest {
     }
 
     @Test
+    void settingsThatChangeTheHeldOutTokensAreRefused() {
+        assertThat(sweep("--max_length 64,8").refusal()).contains("max_length", "easiest tokens", "--metric");
+        assertThat(sweep("--completion_only_loss true,false").refusal()).contains("completion_only_loss");
+        assertThat(folder.resolve("out/trial-1")).doesNotExist();
+    }
+
+    @Test
     void aTrialThatFailsIsToldAndTheOthersGoOn() {
-        Cli cli = sweep("--max_length 64,2 --reduction_factor 1");
+        Cli cli = sweep("--max_length 64,2 --metric eval_loss --reduction_factor 1");
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err()).contains("trial 2 failed; the other trials continue");
         assertThat(cli.out()).contains("failed: ", "best:   eval_loss ", "with max_length 64");
