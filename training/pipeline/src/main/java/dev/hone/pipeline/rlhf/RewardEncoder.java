@@ -22,7 +22,7 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
     private static final String DOWNLOAD = "92 MB";
     /** The user has chosen these values for the language model, and they can break an encoder. */
     private static final Set<String> OF_LANGUAGE_MODEL = Set.of("train_mode", "quantisation", "adapter",
-            "learning_rate", "head_learning_rate", "layerwise_lr_decay", "num_layers_unfrozen", "lisa_activated_layers",
+            "num_layers_unfrozen", "lisa_activated_layers",
             "gradient_checkpointing_layers", "max_length", "max_prompt_length", "system_prompt", "chat_template_kwargs",
             "sharding", "context_parallel_size", "scorer_input");
 

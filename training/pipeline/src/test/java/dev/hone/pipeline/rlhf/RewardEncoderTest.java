@@ -55,7 +55,9 @@ class RewardEncoderTest {
 
     @Test
     void shortEnglishPairsGetTheEncoderAndThePlanNamesIt() throws IOException {
-        flags.putAll(Map.of("seed", 3, "grpo.learning_rate", 1e-4));
+        flags.putAll(
+                Map.of("seed", 3, "grpo.learning_rate", 1e-4, "learning_rate", 2e-4, "reward.head_learning_rate", 1e-3,
+                        "reward.layerwise_lr_decay", 0.9));
         assertThat(chosen(SMALL, PROMPT, ANSWER)).contains(folder.resolve("encoder"));
         assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "--reward_from_sft");
     }
@@ -92,7 +94,8 @@ class RewardEncoderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"train_mode, qlora", "reward.learning_rate, 1e-5", "lora_target_modules, q_proj", "max_length, 2048"})
+    @CsvSource({"train_mode, qlora", "reward.num_layers_unfrozen, 2", "lora_target_modules, q_proj",
+            "max_length, 2048"})
     void flagsForTheLanguageModelKeepIt(String key, String value) throws IOException {
         flags.put(key, value);
         assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
