@@ -93,10 +93,15 @@ public final class Descriptions {
     }
 
     /** A table of the settings of a record. Its column "value" has the choices, or the type with its range. */
-    public static String markdownTable(Class<? extends Record> type) {
+    public static String markdownTable(Class<? extends Record> type) { return markdownTable(type, Map.of()); }
+
+    /** @param defaults replace those of the record, by key */
+    public static String markdownTable(Class<? extends Record> type, Map<String, String> defaults) {
         StringBuilder text = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
         for (KeySpec key : new Keys(List.of(type)).all()) {
-            String fallback = key.required() ? "required" : key.optional() ? "unset" : "`" + key.defaultText() + "`";
+            String fallback = key.required()
+                    ? "required"
+                    : key.optional() ? "unset" : "`" + defaults.getOrDefault(key.name(), key.defaultText()) + "`";
             text.append(Stream.of("`" + key.name() + "`", key.values(), fallback, key.meaning())
                     .map(cell -> cell.replace("|", "\\|").replaceAll("\\s*\\R\\s*", " "))
                     .collect(Collectors.joining(" | ", "| ", " |\n")));

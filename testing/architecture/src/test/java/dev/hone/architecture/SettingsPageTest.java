@@ -8,6 +8,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.train.choice.MainSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
@@ -80,8 +81,22 @@ class SettingsPageTest {
         StringBuilder text = new StringBuilder();
         for (Class<? extends Record> type : types) {
             SettingGroup group = type.getAnnotation(SettingGroup.class);
-            text.append("\n## ").append(group.value()).append("\n\n").append(Descriptions.markdownTable(type));
+            text.append("\n## ").append(group.value()).append("\n\n")
+                    .append(Descriptions.markdownTable(type, newDefaults()));
         }
         return text.toString();
+    }
+
+    /** The records have the defaults of stored runs for these keys. The page shows those of a new run. */
+    private static Map<String, String> newDefaults() {
+        Map<String, Object> values = Methods
+                .settings("ppo-lag", Map.of("model", "model", "data", List.of("rows"), "out", "no-run",
+                        "reward", List.of("length"), "cost", List.of("length"), "critic", "shared"))
+                .toMap();
+        return Stream
+                .of("kl_samples", "value_head_init", "critic_init", "critic_learning_rate", "clip_critic_separately",
+                        "standardise_costs")
+                .collect(Collectors.toMap(key -> key,
+                        key -> MainSettings.formatValue(values.get(key)).toLowerCase(Locale.ROOT)));
     }
 }
