@@ -14,7 +14,6 @@ public final class StoredManifest {
     /** The file that marks the folder of a pipeline. The runs of its stages are beside it. */
     public static final String PIPELINE = "pipeline.json";
     public static final StoredManifest NONE = new StoredManifest(JsonMapper.shared().createObjectNode());
-    private static final Map<String, String> RENAMED = Map.of("steps_per_generation", "num_mini_batches");
 
     private final JsonNode json;
 
@@ -32,9 +31,6 @@ public final class StoredManifest {
         }
     }
 
-    /** Today's name of a stored setting. */
-    public static String currentName(String key) { return RENAMED.getOrDefault(key, key); }
-
     public boolean isEmpty() { return json.isEmpty(); }
 
     /** Whether Hone wrote the file. Other programs use its name too. */
@@ -50,13 +46,11 @@ public final class StoredManifest {
         return command().stream().findFirst().or(json.path("method")::stringValueOpt);
     }
 
-    /** All settings by today's names, including the defaults. Numbers, lists and maps are as a JSON parser gives them. */
+    /** All settings, including the defaults. Numbers, lists and maps are as a JSON parser gives them. */
     public Map<String, Object> settings() {
         Map<String, Object> values = new LinkedHashMap<>();
         json.path("configuration").forEachEntry((key, value) -> {
-            if (!value.isNull()) {
-                values.put(currentName(key), JsonMapper.shared().readerFor(Object.class).readValue(value));
-            }
+            if (!value.isNull()) { values.put(key, JsonMapper.shared().readerFor(Object.class).readValue(value)); }
         });
         return values;
     }
@@ -76,33 +70,25 @@ public final class StoredManifest {
         return byWord;
     }
 
-    public boolean has(String key) { return !setting(key).isMissingNode(); }
+    public boolean has(String key) { return !json.path("configuration").path(key).isMissingNode(); }
 
     public boolean hasSettings() { return json.path("configuration").isObject(); }
 
     /** A setting with a single value as text; empty if there is none. */
-    public String text(String key) { return setting(key).asString(""); }
+    public String text(String key) { return json.path("configuration").path(key).asString(""); }
 
     /** A setting that is a number; 0 if there is none. */
-    public double number(String key) { return setting(key).asDouble(0); }
-
-    private JsonNode setting(String key) {
-        return json.path("configuration").propertyStream().filter(each -> currentName(each.getKey()).equals(key))
-                .map(Map.Entry::getValue).findFirst().orElseGet(JsonMapper.shared()::missingNode);
-    }
-
-    /** Whether the manifest separates given settings from defaults. The first version did not. */
-    public boolean hasOrigins() { return json.has("origins"); }
+    public double number(String key) { return json.path("configuration").path(key).asDouble(0); }
 
     /** The source of each setting that was not left to its default. */
-    public Map<String, String> origins() { return texts("origins", StoredManifest::currentName); }
+    public Map<String, String> origins() { return texts("origins"); }
 
     /** The versions of Hone and its libraries. */
-    public Map<String, String> versions() { return texts("versions", UnaryOperator.identity()); }
+    public Map<String, String> versions() { return texts("versions"); }
 
-    private Map<String, String> texts(String section, UnaryOperator<String> name) {
+    private Map<String, String> texts(String section) {
         Map<String, String> texts = new LinkedHashMap<>();
-        json.path(section).forEachEntry((key, value) -> texts.put(name.apply(key), value.asString("")));
+        json.path(section).forEachEntry((key, value) -> texts.put(key, value.asString("")));
         return texts;
     }
 

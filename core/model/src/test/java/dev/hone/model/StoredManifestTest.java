@@ -18,17 +18,17 @@ class StoredManifestTest {
     }
 
     @Test
-    void theFirstVersionHasTodaysNamesAndNoOrigins() throws IOException {
+    void aManifestDescribesItsRun() throws IOException {
         StoredManifest manifest = read("""
                 {"command": ["grpo", "--beta", "0.1"], "started": "2026-01-02T03:04:05Z", "versions": {"hone": "0"},
-                 "configuration": {"steps_per_generation": 2, "beta": 0.1, "data": ["a.jsonl"], "adapter": null},
+                 "configuration": {"num_mini_batches": 2, "beta": 0.1, "data": ["a.jsonl"], "adapter": null},
                  "data": [{"path": "a.jsonl", "sha256": "ab"}]}""");
         assertThat(manifest.isOfRun()).isTrue();
         assertThat(manifest.method()).contains("grpo");
         assertThat(manifest.settings())
                 .isEqualTo(Map.of("num_mini_batches", 2, "beta", 0.1, "data", List.of("a.jsonl")));
         assertThat(manifest.text("num_mini_batches")).isEqualTo("2");
-        assertThat(manifest.hasOrigins()).isFalse();
+        assertThat(manifest.origins()).isEmpty();
         assertThat(manifest.hasEnded()).isFalse();
         assertThat(manifest.started()).contains(Instant.parse("2026-01-02T03:04:05Z"));
         assertThat(manifest.digests()).isEqualTo(Map.of("a.jsonl", "ab"));
