@@ -115,8 +115,9 @@ class RatingTeamTest {
         assertThat(out().resolve("pipeline.yaml")).doesNotExist();
         assertThat(printed(rlhf(" --write_only --port 8123"), 0)).contains("4 held-out prompts, so it cannot decide",
                 "20 pairs are too few");
-        printed(rlhf(" --write_only --allowed_hosts team.example"), 0);
-        assertThat(RatingTeam.address(out())).isEqualTo(Map.of("port", 8123, "allowed_hosts", List.of("team.example")));
+        printed(rlhf(" --write_only --allowed_hosts team.example --public_url https://team.example/rate"), 0);
+        assertThat(RatingTeam.address(out())).isEqualTo(Map.of("port", 8123, "allowed_hosts", List.of("team.example"),
+                "public_url", "https://team.example/rate"));
         assertThat(Cli.run(("rlhf --model " + Cli.MODEL + " --out " + out() + " --prompts " + prompts
                 + " --rater exact_match --port 8123 --previous " + folder).split(" ")).refusal())
                 .contains("2 mistakes", "Add --rater people");

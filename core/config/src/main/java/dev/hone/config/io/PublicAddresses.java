@@ -2,7 +2,7 @@ package dev.hone.config.io;
 
 import module java.base;
 
-/** Tells the addresses of the internet from those of this machine and of private networks. */
+/** Classifies addresses as public or private. */
 final class PublicAddresses {
     /** IANA's special ranges, multicast, and the host agent of Azure. */
     private static final List<String> SPECIAL = List.of("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8",
