@@ -70,7 +70,8 @@ public final class Models {
      *
      * @param folder a model folder in Hugging Face format, or an adapter's folder ({@link AdapterFolder})
      * @param dtype compute type, independent of the type in the files
-     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the base of an adapter has changed
+     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the base of
+     *         an adapter has changed
      */
     public static Decoder decoder(Path folder, DType dtype, Device device) {
         return decoder(folder, dtype, device, WeightFormat.trained(folder));
