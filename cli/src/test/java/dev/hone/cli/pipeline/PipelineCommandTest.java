@@ -11,6 +11,8 @@ import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.testkit.QuickChildren;
+import dev.hone.train.checkpoint.OutFiles;
+import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
 import org.awaitility.Awaitility;
@@ -108,8 +110,10 @@ class PipelineCommandTest {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"));
         ended(run(file));
         Path stage = folder.resolve("out/sft");
-        new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", "Never.")), List.of())
-                .write(stage);
+        try (OutFolder _ = OutFolder.claim(stage, _ -> {}, OutFiles.RUN)) {
+            new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", "Never.")), List.of())
+                    .write(stage);
+        }
         ended(run(file, "--resume"));
         assertThat(folder.resolve("out/pipeline.html")).content().contains("Answers that got worse in sft", "Never.");
         ended(Cli.run("sft", "--model", Cli.MODEL.toString(), "--data", folder.resolve("rows.jsonl").toString(),

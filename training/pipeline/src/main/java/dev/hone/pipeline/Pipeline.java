@@ -173,6 +173,7 @@ public final class Pipeline {
     /** @param finish runs while the pipeline's folder is still locked; usually {@link PipelineRun#save} */
     public <T> T run(Listener listener, BooleanSupplier stop, Function<PipelineRun, T> finish) {
         decisions.stream().filter(StageDecision::runs).forEach(each -> each.stage().requireFolders());
+        plan.stages().forEach(stage -> OutFolder.keepPrivate(plan.out(), stage.values(List.of("data")).toList()));
         try (OutFolder _ = OutFolder.claim(plan.out(), notes, OutFiles.PIPELINE)) {
             if (!state.equals(PipelineState.of(plan))) {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"

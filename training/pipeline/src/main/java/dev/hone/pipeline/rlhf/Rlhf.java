@@ -117,6 +117,8 @@ public final class Rlhf {
             RlhfStages.kinds(settings, methods.getFirst())
                     .forEach((stage, kind) -> OutFolder.require(settings.out().resolve(stage), kind.writes()));
         }
+        named.inputs(Setting.Names.DATASET::equals).values()
+                .forEach(inputs -> OutFolder.keepPrivate(settings.out(), inputs));
         return OutFolder.claim(settings.out(), notes, OutFiles.RLHF, OutFiles.PIPELINE);
     }
 
