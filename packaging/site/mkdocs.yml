@@ -87,6 +87,7 @@ nav:
       - Settings of serve: settings-serve.md
       - Routes: routes.md
       - Limits of input: limits.md
+      - Security: security.md
   - Measurements:
       - Results: results.md
       - Performance: performance.md

@@ -97,8 +97,8 @@ public final class OutFolder implements AutoCloseable {
     }
 
     /**
-     * Claims single files. A hidden file beside the first one has their sizes and dates, so that the next command can
-     * tell whether they are unchanged.
+     * Claims single files. A hidden file beside the first one has their sizes and dates, so that the next command
+     * notices an edit.
      *
      * @throws ConfigException if one of them has content that Hone has not written
      */
