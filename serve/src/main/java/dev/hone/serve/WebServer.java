@@ -8,7 +8,8 @@ import dev.hone.config.Checks;
 
 /**
  * An HTTP server with a list of routes. Each request runs on a virtual thread and passes {@link Origins} and
- * {@link Access} before routing. Errors have the format of OpenAI's API. Closing the server rejects new requests and lets running ones finish.
+ * {@link Access} before routing. Errors have the format of OpenAI's API.
+ * Closing the server rejects new requests and lets running ones finish.
  */
 public final class WebServer implements AutoCloseable {
     private static final long MEGABYTE = 1 << 20;
