@@ -131,7 +131,7 @@ maven() {
     version=$(JAVA_HOME=$JDK mvn --version 2>/dev/null | sed -n 's/^[^A]*Apache Maven \([0-9]*\)\.\([0-9]*\)\.\([0-9]*\).*/\1 \2 \3/p' | head -n 1)
     # shellcheck disable=SC2086
     set -- ${version:-0 0 0}
-    if [ "$1" -gt 3 ] || { [ "$1" -eq 3 ] && { [ "$2" -gt 8 ] || { [ "$2" -eq 8 ] && [ "$3" -ge 6 ]; }; }; }; then
+    if [ "$1" -gt 3 ] || { [ "$1" -eq 3 ] && [ "$2" -ge 10 ]; }; then
         printf 'mvn'
     else
         printf './mvnw'

@@ -103,7 +103,7 @@ class LauncherTest {
     /** A Maven that does what a script says; the build is done when it has written a class path. */
     private void maven(String script) throws IOException { executable(Files.writeString(tools.resolve("mvn"), """
             #!/bin/sh
-            if [ "$1" = --version ]; then echo "Apache Maven 3.9.9 (x)"; exit 0; fi
+            if [ "$1" = --version ]; then echo "Apache Maven 3.10.3 (x)"; exit 0; fi
             """ + script)); }
 
     private Ran run(Path script, Path folder, String... words) throws IOException, InterruptedException {
