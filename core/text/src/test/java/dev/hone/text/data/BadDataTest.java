@@ -35,7 +35,8 @@ class BadDataTest {
         refused("a.jsonl", GOOD + "[1, 2]").hasMessageContaining("line 2: found a list of 2, expected an object");
         refused("a.jsonl", GOOD + "{\"prompt\": \"a\", \"prompt\": \"b\", \"completion\": \"c\"}")
                 .hasMessageContaining("line 2").hasMessageContaining("prompt");
-        refused("a.jsonl", GOOD + "[".repeat(100_000)).hasMessageContaining("line 2").hasMessageContaining("500 levels");
+        refused("a.jsonl", GOOD + "[".repeat(100_000)).hasMessageContaining("line 2")
+                .hasMessageContaining("500 levels");
         Path bytes = Files.write(folder.resolve("latin.jsonl"),
                 "{\"text\": \"Gr\u00fc\u00dfe\"}".getBytes(StandardCharsets.ISO_8859_1));
         refused(bytes.toString()).hasMessageContaining("line 1: not valid JSON").hasMessageContaining("UTF-8");
