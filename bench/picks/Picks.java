@@ -28,7 +28,8 @@ public final class Picks {
             throw new IllegalArgumentException(rows.size() + " rows in " + arguments[2] + ", expected over " + WARM_UP);
         }
         Path out = Path.of(arguments[3]);
-        RewardFunction rule = RewardRules.parse(List.of(arguments[4])).getFirst().open(new ArrayList<>()).function();
+        RewardFunction rule = RewardRules.parse(List.of(arguments[4])).getFirst()
+                .open(new ArrayList<>(), Optional.empty()).function();
         List<String> flags = new ArrayList<>(List.of(arguments).subList(5, arguments.length));
         int template = flags.indexOf("--chat_template");
         boolean chat = ModelText.open(Path.of(arguments[0]), template < 0 ? "" : flags.get(template + 1)).template()

@@ -1,9 +1,9 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.config.HoneException;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
@@ -73,7 +73,7 @@ final class BuilderNames {
     /** The verdict of a run or a pipeline, with the names of a builder. */
     static RunVerdict verdict(RunSummary run, Class<?> builder) {
         RunVerdict verdict = run.verdict();
-        Advice next = StoredVerdict.read(RunFiles.folderOf(run.report())).map(Verdict::next)
+        Advice next = StoredVerdict.read(AtomicFiles.folderOf(run.report())).map(Verdict::next)
                 .filter(_ -> !verdict.advice().isEmpty()).orElse(Advice.of(verdict.advice()));
         return new RunVerdict(verdict.verdict(), advice(builder).apply(verdict.headline()), verdict.findings(),
                 verdict.checks(), verdict.answers(), calls(next, builder), verdict.checkpoint());

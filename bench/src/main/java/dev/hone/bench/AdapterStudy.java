@@ -53,9 +53,9 @@ public final class AdapterStudy {
     private static Map<String, AdapterSpec> kinds(Path base) {
         Map<String, AdapterSpec> kinds = new LinkedHashMap<>(lora());
         if (Families.decoders().contains(HubConfig.read(base).modelType())) {
-            kinds.put("prompt", new PromptSpec(5, new PromptSpec.SampledVocabulary()));
-            kinds.put("prefix", new PrefixSpec(5, OptionalInt.empty()));
-            kinds.put("prefix_projection", new PrefixSpec(5, OptionalInt.of(7)));
+            kinds.put("prompt", new PromptSpec(5, new PromptSpec.SampledVocabulary(), List.of()));
+            kinds.put("prefix", new PrefixSpec(5, OptionalInt.empty(), List.of()));
+            kinds.put("prefix_projection", new PrefixSpec(5, OptionalInt.of(7), List.of()));
         }
         return kinds;
     }

@@ -5,6 +5,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -103,7 +104,7 @@ public final class KernelBench {
             int[] nobody = IntStream.generate(() -> -1).limit(starts.length - 1L).toArray();
             Attention attention = Kernels.of(BenchDevice.HERE)
                     .attention(new Attention.Plan(shape, dtype, starts, nobody,
-                            new int[nobody.length], 0, true, 0, Optional.of(new Rotation(angles, angles)),
+                            new int[nobody.length], 0, true, 0, Optional.of(new Rotation(angles, angles, false)),
                             Optional.empty()));
             Tensor qkv = normal(ROWS, 3L * HEADS * HEAD);
             Tensor byHeads = normal(ROWS, (long) HEADS * HEAD);
@@ -115,7 +116,7 @@ public final class KernelBench {
             Tensor targets = random.uniform(0, VOCABULARY, DType.FLOAT32, BenchDevice.HERE, ROWS / 8).to(DType.INT64);
             Tensor ones = random.uniform(1, 1.1, DType.FLOAT32, BenchDevice.HERE, ROWS / 8);
             time("log-probs of 256 tokens, both ways",
-                    () -> new FusedCrossEntropy(logits, targets).gradient(ones, ones));
+                    () -> new FusedCrossEntropy(logits, targets, TokenStatistic.ALL).gradient(ones, ones));
             optimizer();
         }
     }

@@ -33,10 +33,6 @@ public final class Chat extends Dialogue implements AutoCloseable {
     private boolean retrying;
     private GenerationConfig config;
 
-    public Chat(TextGenerator generator, Optional<String> system, Terminal terminal) {
-        this(generator, system, Optional.empty(), terminal);
-    }
-
     /** @param bestOf picks each answer */
     public Chat(TextGenerator generator, Optional<String> system, Optional<BestOf> bestOf, Terminal terminal) {
         super(system);

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
 import dev.hone.pipeline.compare.CompareStage;
-import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.stage.Stage;
 
@@ -40,11 +39,8 @@ public record Commands(List<Command> all) {
 
     public List<Stage> stages() {
         return Stream.concat(all.stream().flatMap(command -> command.stage().stream()),
-                Stream.of(new RatingStage(), new CompareStage())).toList();
+                Stream.of(new RatingStage(Optional.empty()), new CompareStage(Optional.empty(), List.of()))).toList();
     }
-
-    /** A command line, quoted for a shell. */
-    public static String typed(List<String> words) { return Results.commandLine(words); }
 
     /** The text of {@code hone help}: the everyday commands. */
     public String shortHelp() { return Manual.overview(); }

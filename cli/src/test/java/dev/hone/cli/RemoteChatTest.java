@@ -24,7 +24,7 @@ class RemoteChatTest {
         List<JsonNode> asked = new CopyOnWriteArrayList<>();
         List<Route> routes = List.of(
                 Route.get("/v1/models", _ -> Response.json(Map.of("data", List.of(Map.of("id", "m"))))),
-                Route.post("/v1/chat/completions", request -> {
+                Route.post("/v1/chat/completions", "", request -> {
                     asked.add(request.json().json());
                     return Response.events(stream -> {
                         for (String piece : List.of("It is ", "ä.")) {

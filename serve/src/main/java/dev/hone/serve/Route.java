@@ -31,8 +31,6 @@ public record Route(String method, String path, String contentType, long mostByt
         return new Route("POST", path, JSON, -1, summary, handler);
     }
 
-    public static Route post(String path, Handler handler) { return post(path, "", handler); }
-
     public static Route delete(String path, String summary, Handler handler) {
         return new Route("DELETE", path, JSON, -1, summary, handler);
     }

@@ -13,7 +13,7 @@ class ModelKeysTest {
     private static final String CLIENT = "key-of-clients";
     private static final String TRAINING = "key-of-trainings";
     private static final Route.Handler EMPTY = _ -> Response.json(Map.of());
-    private static final List<Route> CLOSED = List.of(Route.post("/v1/fine_tuning/jobs", EMPTY),
+    private static final List<Route> CLOSED = List.of(Route.post("/v1/fine_tuning/jobs", "", EMPTY),
             Route.get("/v1/files/{id}", EMPTY), Route.delete("/v1/models/{name...}", "", EMPTY));
 
     /** A server without a training key can still have the files and models of earlier jobs. */

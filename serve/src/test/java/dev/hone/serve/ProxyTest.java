@@ -17,7 +17,7 @@ class ProxyTest {
     private static final String BEARER = "Authorization: Bearer " + KEY;
     private static final List<Route> ROUTES = List.of(Route.get("/", _ -> Response.text("text/html", "page")),
             Route.get("/pages/a.js", _ -> Response.text("text/javascript", "")),
-            Route.post("/board/stop", _ -> Response.json(Map.of())));
+            Route.post("/board/stop", "", _ -> Response.json(Map.of())));
 
     private final List<String> log = new CopyOnWriteArrayList<>();
 

@@ -21,10 +21,11 @@ class WebServerTest {
             Route.get("/v1/models/{id...}", request -> Response.json(Map.of("id", request.part("id")))),
             Route.get("/v1/files/{id}/content", request -> Response.text("text/plain", "file " + request.part("id"))),
             Route.get("/", _ -> Response.text("text/html", "page")),
-            Route.post("/v1/echo", request -> Response.json(Map.of("got", request.json().requiredText("text")))),
-            Route.post("/v1/small", request -> Response.json(Map.of("length", request.body().readAllBytes().length)))
+            Route.post("/v1/echo", "", request -> Response.json(Map.of("got", request.json().requiredText("text")))),
+            Route.post("/v1/small", "",
+                    request -> Response.json(Map.of("length", request.body().readAllBytes().length)))
                     .taking("application/json", 10),
-            Route.post("/v1/broken", _ -> {
+            Route.post("/v1/broken", "", _ -> {
                 throw new IllegalStateException("a bug");
             }),
             Route.get("/v1/slow", _ -> {

@@ -94,7 +94,7 @@ public final class DataCommand extends Command {
     private static void showClasses(TaskReader reader, Optional<Path> model, boolean skipBadRows, Terminal terminal) {
         ClassColumns columns = reader.classes().orElseThrow();
         Dataset all = reader.classified(List.of());
-        ClassNames names = new ClassNames(columns, all.samples());
+        ClassNames names = new ClassNames(columns, all.samples(), List.of(), false);
         Dataset rows = names.labelled(all, skipBadRows);
         terminal.result(
                 "columns         " + (columns.isPair() ? "first text (" + columns.first() + "), " : "") + "text ("

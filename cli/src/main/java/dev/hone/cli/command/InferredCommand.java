@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
 import dev.hone.train.run.MethodChoice;
@@ -38,9 +39,9 @@ public final class InferredCommand extends Command {
         notes.accept(found == Supervision.CLASSES // the name of its method would mean nothing to the user
                 ? "training a classifier" + (invocation.chosen().isEmpty()
                         ? ""
-                        : "; chosen settings: " + Commands.typed(invocation.chosen()))
+                        : "; chosen settings: " + Results.commandLine(invocation.chosen()))
                 : "training on " + found.title() + "; equivalent command: " + caller + " "
-                        + Commands.typed(invocation.words()));
+                        + Results.commandLine(invocation.words()));
         return invocation;
     }
 

@@ -76,7 +76,7 @@ public final class LabelCommand extends Command {
                 terminal.note(String.format(Locale.ROOT, "%,d rows written", rewording.write(rows, results::write)));
                 left(rewording.left(), terminal);
             } else {
-                label(rows, new Labeller(judge), results, terminal);
+                label(rows, new Labeller(NamedReward.of("judge", judge)), results, terminal);
             }
             results.complete();
             return 0;

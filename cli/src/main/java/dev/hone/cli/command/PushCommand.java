@@ -6,8 +6,8 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
-import dev.hone.train.checkpoint.RunFiles;
 
 /** {@code hone push}: uploads a model folder to the hub. */
 public final class PushCommand extends Command {
@@ -42,7 +42,7 @@ public final class PushCommand extends Command {
         new Checks().require(model, "folder", folder, "a folder with config.json or adapter_config.json",
                 Files.isDirectory(folder.resolve("model")) ? "Give " + folder.resolve("model") + "." : "").done();
         if (!Files.exists(folder.resolve(CARD)) || ModelCard.isMade(folder.resolve(CARD))) {
-            RunFiles.replace(folder.resolve(CARD),
+            AtomicFiles.replace(folder.resolve(CARD),
                     ModelCard.of(folder, settings.repository()).text().getBytes(StandardCharsets.UTF_8));
             terminal.note("wrote " + folder.resolve(CARD) + ", the model card");
         }

@@ -6,6 +6,7 @@ import dev.hone.cli.command.DoctorReport.Part;
 import dev.hone.model.backbone.SelfCheckErrors;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Machine;
+import dev.hone.train.checkpoint.HoneVersion;
 import dev.hone.train.report.RunManifest;
 
 /** A {@link DoctorReport} as one page of Markdown. */
@@ -36,7 +37,7 @@ final class ReportPage {
 
     /** The page, with any private text that the parts have printed. */
     String text() {
-        return "# Report of Hone " + RunManifest.version() + RunManifest.commit().map(id -> " (" + id + ")").orElse("")
+        return "# Report of Hone " + RunManifest.version() + HoneVersion.commit().map(id -> " (" + id + ")").orElse("")
                 + "\n\n"
                 + (passes() ? "All parts ran, and their numbers agree." : "**" + String.join("; ", problems) + ".**")
                 + "\n" + body;

@@ -47,7 +47,7 @@ public final class LaunchCommand extends Command {
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
             int code = RankProcesses
                     .run(settings.devices(), settings.maxRestarts(), method, config, interrupts::requested,
-                            terminal::note)
+                            terminal::note, Optional.empty())
                     .code();
             return interrupts.exitCode().orElse(code);
         }

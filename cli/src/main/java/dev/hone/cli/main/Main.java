@@ -42,6 +42,7 @@ import dev.hone.config.io.JvmDefaults;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.EngineStart;
+import dev.hone.train.checkpoint.HoneVersion;
 import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.ProgressLine;
@@ -139,7 +140,7 @@ public final class Main {
         switch (first) {
             case "help", "--help", "-h" -> terminal.out().print(help(commands, rest, terminal));
             case "version", "--version", "-V" -> terminal.result("hone " + RunManifest.version()
-                    + RunManifest.commit().map(commit -> " (" + commit + ")").orElse(""));
+                    + HoneVersion.commit().map(commit -> " (" + commit + ")").orElse(""));
             default -> {
                 Command named = commands.require(first);
                 if (!rest.contains("--help") && !rest.contains("-h")) {

@@ -2,7 +2,6 @@ package dev.hone.cli.page;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
@@ -13,6 +12,7 @@ import dev.hone.eval.judge.RatingSummary;
 import dev.hone.model.HubConfig;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.io.BlindComparison;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.reward.judge.label.RatingFolder;
@@ -133,7 +133,7 @@ public final class AnnotateCommand extends Command {
                 terminal::note).write();
         annotated.rules().write(folder.path());
         if (call.get(Settings.class).writeOnly()) {
-            terminal.note("To rate the answers: " + Commands.typed(folder.command()));
+            terminal.note("To rate the answers: " + Results.commandLine(folder.command()));
             return 0;
         }
         try (Annotation annotation = new Annotation(annotated, ColumnSettings.defaults(), Optional.empty(),
@@ -183,15 +183,15 @@ public final class AnnotateCommand extends Command {
             RatingSummary summary = RatingSummary.of(folder);
             summary.lines().forEach(terminal::result);
             if (summary.open() > 0) {
-                terminal.note("To continue: " + Commands.typed(folder.command()));
+                terminal.note("To continue: " + Results.commandLine(folder.command()));
             } else if (new AnnotationFolder(out).run().isPresent()) {
                 terminal.note("To continue the run, repeat its command with --resume.");
             }
         } else {
             terminal.note(annotation.done() + " annotations in " + out + ". To train on them: "
-                    + Commands.typed(AnnotationRounds.words(annotation.task(), out, model)));
+                    + Results.commandLine(AnnotationRounds.words(annotation.task(), out, model)));
             if (annotation.task() != Task.WRITE && annotation.task() != Task.TREE) {
-                terminal.note("With a reward model and reinforcement learning: " + Commands.typed(List.of("hone",
+                terminal.note("With a reward model and reinforcement learning: " + Results.commandLine(List.of("hone",
                         "rlhf", "--model", model.map(Path::toString).orElse("MODEL"), "--preferences", out.toString(),
                         "--out", out.resolve("rlhf").toString())));
             }

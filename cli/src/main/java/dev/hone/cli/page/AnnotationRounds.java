@@ -1,8 +1,8 @@
 package dev.hone.cli.page;
 
 import module java.base;
-import dev.hone.cli.Commands;
 import dev.hone.config.io.Notice;
+import dev.hone.pipeline.io.Results;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnswerWriter;
 import dev.hone.serve.annotate.Task;
@@ -33,7 +33,7 @@ final class AnnotationRounds implements AutoCloseable {
         this.folder = folder;
         this.opener = opener;
         this.notes = notes;
-        this.starter = new RunStarter(folder, main, Commands::typed);
+        this.starter = new RunStarter(folder, main, Results::commandLine);
         while (settings.train().isPresent() && Files.isDirectory(model(rounds + 1))) { rounds++; }
         settings.model().ifPresent(original -> writer.set(Optional.of(
                 opener.apply(rounds == 0 ? original : model(rounds)))));
@@ -91,7 +91,7 @@ final class AnnotationRounds implements AutoCloseable {
         settings.trainSettings().forEach((key, value) -> words.addAll(List.of("--" + key + "=" + value)));
         words.add("--overwrite=true"); // of a round that was not finished
         Files.createDirectories(round(next));
-        notes.accept("training: hone " + Commands.typed(words));
+        notes.accept("training: hone " + Results.commandLine(words));
         annotation.announce("The model is training on the annotations. You can continue to annotate.");
         Path log = round(next).resolve("run-log.txt");
         Process process = starter.start(words, log);

@@ -2,7 +2,6 @@ package dev.hone.cli.page;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.command.RunPlanCommand;
 import dev.hone.config.ConfigReader;
@@ -13,8 +12,10 @@ import dev.hone.eval.judge.RatingSummary;
 import dev.hone.hub.Hub;
 import dev.hone.model.HubConfig;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.BlindComparison;
 import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
@@ -59,7 +60,7 @@ public final class BoardCommand extends Command {
         Path folder = settings.runs();
         Command evaluate = call.commands().require("evaluate");
         FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
-                evaluate.stage().orElseThrow()::require);
+                evaluate.stage().orElseThrow()::require, List.of(), List.of());
         RlhfForm rlhf = new RlhfForm(call.commands());
         FormCommand comparison = new FormCommand("annotate", "let people compare two models blindly",
                 BlindComparison::reader, BlindComparison::require, List.of("--write_only=true"), List.of());
@@ -67,12 +68,13 @@ public final class BoardCommand extends Command {
                 new RecorderFolders(List.of(settings.files(), folder), each -> VersionRatings.read(List.of(each))),
                 each -> RatingSummary.of(each).json(),
                 Optional.of(
-                        new RunStarter(folder, settings.files(), main, Commands::typed,
+                        new RunStarter(folder, settings.files(), main, Results::commandLine,
                                 List.of(rlhf.command(), evaluation, comparison),
                                 words -> words.getFirst().equals(RlhfForm.NAME)
                                         ? rlhf.plan(words)
                                         : RunPlanCommand.notices(words))));
-        try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models);
+        try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), WeightFormat.AUTO,
+                board::models, Optional.empty());
                 RunAnnotations annotations = new RunAnnotations(board, terminal::note);
                 PageServer page = PageServer.board(call.get(ServerSettings.class), board, Stream.concat(
                         annotations.routes().stream(), OpenAiRoutes.chat(models, new Metrics()).stream()).toList(),

@@ -137,7 +137,7 @@ final class Quickstart implements Pipeline.Listener {
                 Map.of("temperature", TEMPERATURE, "seed", 4));
         WeightSettings weights = ConfigReader.record(WeightSettings.class, Map.of());
         try (TextGenerator pip = TextGenerator.open(model, weights, "", Map.of(), sampling, 1, List.of(), note -> {});
-                Chat chat = new Chat(pip, Optional.empty(), terminal)) {
+                Chat chat = new Chat(pip, Optional.empty(), Optional.empty(), terminal)) {
             for (String question : List.of("Who are you?", "Tell me a story.", "Sort 7 3 9.")) {
                 terminal.result("\n  you  " + question);
                 terminal.show("  Pip  ");

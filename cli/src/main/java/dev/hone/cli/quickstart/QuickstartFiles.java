@@ -2,6 +2,7 @@ package dev.hone.cli.quickstart;
 
 import module java.base;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
@@ -13,7 +14,6 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.BpeSettings;
 import dev.hone.text.tokenizer.BpeTokenizer;
 import dev.hone.text.tokenizer.BpeTrainer;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
@@ -91,7 +91,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
                 "true"));
         RunSummary run = Recipes.job(settings, context).run();
         if (run.end() == RunLoop.End.INTERRUPTED) { return false; }
-        writeBase(name -> RunFiles.read(run.model().resolve(name)));
+        writeBase(name -> AtomicFiles.read(run.model().resolve(name)));
         return true;
     }
 
@@ -104,7 +104,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     }
 
     private void writeBase(Function<String, byte[]> source) {
-        MODEL.reversed().forEach(name -> RunFiles.replace(base().resolve(name), source.apply(name)));
+        MODEL.reversed().forEach(name -> AtomicFiles.replace(base().resolve(name), source.apply(name)));
     }
 
     /**
@@ -129,7 +129,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
         data.preferences(folder.resolve("held-out-preferences.jsonl"), 300, true);
         data.corrections(folder.resolve("corrections.jsonl"), 960);
         double share = size.getAsDouble();
-        RunFiles.replace(stages(), USUAL.matcher(stages.replace("{trial}", share < TRIAL ? TRIAL_REWARD : ""))
+        AtomicFiles.replace(stages(), USUAL.matcher(stages.replace("{trial}", share < TRIAL ? TRIAL_REWARD : ""))
                 .replaceAll(usual -> Long
                         .toString(Math.max(FEWEST_STEPS, Math.round(share * Long.parseLong(usual.group(1))))))
                 .getBytes(StandardCharsets.UTF_8));

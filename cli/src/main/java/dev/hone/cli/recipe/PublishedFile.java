@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Http;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.HubFolder;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
@@ -71,9 +72,7 @@ record PublishedFile(URI address, String sha256) {
         try (Http http = new Http()) {
             HttpResponse<byte[]> response = http.read(HttpRequest.newBuilder(address).build(), Http.Redirects.ANY_HOST,
                     MOST_BYTES, TIMEOUT);
-            if (response.statusCode() == 200 && FileDigest.sha256(response.body()).equals(sha256)) {
-                return response.body();
-            }
+            if (response.statusCode() == 200 && Sha256.hex(response.body()).equals(sha256)) { return response.body(); }
             problem = response.statusCode() == 200
                     ? "its checksum is not " + sha256
                     : "status " + response.statusCode();

@@ -1,6 +1,7 @@
 package dev.hone.cli.sweep;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.stored.StoredPipeline;
 import dev.hone.cli.Failure;
 import dev.hone.cli.Terminal;
@@ -13,7 +14,6 @@ import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.RunHistory;
@@ -64,7 +64,7 @@ final class Sweep {
     }
 
     private List<Path> trialFolders() {
-        return RunFiles.names(plan.run().out()).stream().filter(name -> name.matches(SweepPlan.TRIAL + "\\d+"))
+        return AtomicFiles.names(plan.run().out()).stream().filter(name -> name.matches(SweepPlan.TRIAL + "\\d+"))
                 .map(plan.run().out()::resolve).filter(folder -> Files.exists(folder.resolve(OutFolder.LOCK))
                         || StoredManifest.read(folder).isOfRun())
                 .toList();

@@ -1,10 +1,10 @@
 package dev.hone.cli.sweep;
 
 import module java.base;
-import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.sweep.SweepState.Trial;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.result.StageResult;
 import dev.hone.train.checkpoint.RunFolder;
@@ -94,6 +94,6 @@ record SweepReport(SweepPlan plan, SweepState state) {
             }
         }
         words.addAll(List.of("--out", plan.run().out().resolve("best").toString()));
-        return Commands.typed(words);
+        return Results.commandLine(words);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.page.RunningCommand;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
@@ -34,7 +35,6 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.PromptEncoder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Recipe;
@@ -113,8 +113,8 @@ class JourneysTest {
         assertThat(hone("doctor --model", model).out()).contains("as at the end of the run");
         if (journey.scores()) { expected = scoreWithExplicitPrompt(model); }
         describe(log);
-        assertThat(RunFiles.names(checkpoint)).containsAll(
-                RunFiles.names(journey.mode().equals("merged") ? folder.resolve("run/model-adapter") : model));
+        assertThat(AtomicFiles.names(checkpoint)).containsAll(
+                AtomicFiles.names(journey.mode().equals("merged") ? folder.resolve("run/model-adapter") : model));
         agree("score", score(model), expected.values);
         agree("checkpoint", score(checkpoint), expected.values);
         serve(model, base);
@@ -130,7 +130,7 @@ class JourneysTest {
 
     static Stream<String> families() {
         if (System.getProperty("hone.journeys.out") == null) { return Stream.of("mixtral"); }
-        return Stream.of("models", "mixed_models").flatMap(kind -> RunFiles.names(Golden.path(kind)).stream())
+        return Stream.of("models", "mixed_models").flatMap(kind -> AtomicFiles.names(Golden.path(kind)).stream())
                 .filter(name -> !name.matches(".*_seqcls|llama_.*|phi3_longrope")).sorted();
     }
 

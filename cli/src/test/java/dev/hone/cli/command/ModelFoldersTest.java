@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
@@ -28,7 +29,6 @@ import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +80,7 @@ class ModelFoldersTest {
     }
 
     private void assertSameFiles() {
-        for (String name : RunFiles.names(model)) {
+        for (String name : AtomicFiles.names(model)) {
             if (!name.equals(TrainingRecord.FILE)) {
                 assertThat(checkpoint.resolve(name)).hasSameBinaryContentAs(model.resolve(name));
             }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
+import dev.hone.config.io.Sha256;
 import dev.hone.pipeline.io.Results;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.checkpoint.FileDigest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,7 +72,7 @@ class RestaurantsTest {
             }
         });
         URI address = URI.create("http://localhost:" + server.getAddress().getPort() + "/commit/rows.csv");
-        List<PublishedFile> files = List.of(new PublishedFile(address, FileDigest.sha256(content)));
+        List<PublishedFile> files = List.of(new PublishedFile(address, Sha256.hex(content)));
         Path scratch = folder.resolve("scratch");
         List<String> read = new ArrayList<>();
         Consumer<Path> reader = place -> read.add(DataFiles.text(place.resolve("rows.csv")));

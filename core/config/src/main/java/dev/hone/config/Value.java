@@ -15,9 +15,7 @@ sealed interface Value {
     record Items(List<Value> values) implements Value {}
 
     /** @param places file and line of each key, if known */
-    record Entries(Map<String, Value> values, Map<String, String> places) implements Value {
-        public Entries(Map<String, Value> values) { this(values, Map.of()); }
-    }
+    record Entries(Map<String, Value> values, Map<String, String> places) implements Value {}
 
     /** YAML's null, which is the same as a missing key. */
     record Nothing() implements Value {}
@@ -49,7 +47,7 @@ sealed interface Value {
             case Map<?, ?> map -> {
                 Map<String, Value> values = new LinkedHashMap<>();
                 map.forEach((key, each) -> values.put(String.valueOf(key), of(each)));
-                yield new Entries(values);
+                yield new Entries(values, Map.of());
             }
             default -> new Foreign(plain.getClass().getSimpleName());
         };

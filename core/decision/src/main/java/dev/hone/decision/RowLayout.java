@@ -21,12 +21,6 @@ public record RowLayout(Marks marks, Frame frame, String prefix, String separato
     /** The version of that file. */
     public static final int FORMAT = 1;
 
-    /** For a model that reads its texts as they are. */
-    public RowLayout(Marks marks, Frame frame, String prefix, String separator, boolean lowerCase, int window,
-            boolean cutsEnds) {
-        this(marks, frame, prefix, separator, lowerCase, window, cutsEnds, ReasoningFilter.NONE);
-    }
-
     /**
      * The special tokens of a row.
      *

@@ -45,7 +45,8 @@ record CachedRepository(Path root) {
             if (!Files.isDirectory(snapshot)) { return Optional.empty(); }
             try (Stream<Path> files = Files.walk(snapshot)) {
                 return Optional.of(new Listing(commit, files.filter(Files::isRegularFile)
-                        .map(file -> snapshot.relativize(file).toString().replace('\\', '/')).toList()));
+                        .map(file -> snapshot.relativize(file).toString().replace('\\', '/')).toList(),
+                        JsonMapper.shared().missingNode()));
             }
         } catch (IOException e) {
             throw unusable(e);

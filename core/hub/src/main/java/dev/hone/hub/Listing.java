@@ -34,8 +34,6 @@ record Listing(String commit, List<String> files, JsonNode card) {
         });
     }
 
-    Listing(String commit, List<String> files) { this(commit, files, JsonMapper.shared().missingNode()); }
-
     /** Reads the hub's answer about a repository. */
     static Listing of(JsonNode answer) {
         return new Listing(answer.path("sha").asString(""),

@@ -6,18 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.Setting.Names;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Which files a name stands for, in repositories as people lay them out. */
 class SelectionTest {
     private static List<String> data(String part, String... files) {
         return Selection.of(Names.DATASET, HubName.of("org/data" + part).orElseThrow(),
-                new Listing("c0", List.of(files)));
+                new Listing("c0", List.of(files), JsonMapper.shared().missingNode()));
     }
 
     @Test
     void anAdapterComesWithItsTrainingRecordAndItsTokenizer() {
         List<String> files = List.of("adapter_config.json", "adapter_model.safetensors", "hone.json", "spiece.model");
-        assertThat(Selection.of(Names.MODEL, HubName.of("org/adapter").orElseThrow(), new Listing("c0", files)))
+        assertThat(Selection.of(Names.MODEL, HubName.of("org/adapter").orElseThrow(),
+                new Listing("c0", files, JsonMapper.shared().missingNode())))
                 .isEqualTo(files);
     }
 
@@ -65,11 +67,12 @@ class SelectionTest {
     void aModelWithoutItsOtherFormats() {
         Listing listing = new Listing("c0", List.of("config.json", "consolidated.safetensors", "merges.txt",
                 "model-00001-of-00002.safetensors", "model-00002-of-00002.safetensors", "model.safetensors.index.json",
-                "onnx/model.onnx", "original/config.json", "pytorch_model.bin", "vocab.json"));
+                "onnx/model.onnx", "original/config.json", "pytorch_model.bin", "vocab.json"),
+                JsonMapper.shared().missingNode());
         assertThat(Selection.of(Names.MODEL, HubName.of("org/model").orElseThrow(), listing)).containsExactly(
                 "config.json", "merges.txt", "model.safetensors.index.json", "vocab.json");
         Listing whole = new Listing("c0", List.of("model-00001-of-00001.safetensors", "model.safetensors",
-                "model.safetensors.index.json"));
+                "model.safetensors.index.json"), JsonMapper.shared().missingNode());
         assertThat(Selection.of(Names.MODEL, HubName.of("org/model").orElseThrow(), whole))
                 .containsExactly("model.safetensors");
     }

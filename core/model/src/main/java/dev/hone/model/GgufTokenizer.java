@@ -203,15 +203,12 @@ public final class GgufTokenizer {
     }
 
     /**
-     * The GGUF keys for the tokenizer of a model folder.
+     * The GGUF keys for the tokenizer of a model folder. For Gemma 4, Ollama reads the merges of a SentencePiece
+     * tokenizer instead of its scores.
      *
-     * @param rows of the model's embedding; a row without a token gets a placeholder name, and a special token without
-     *     a row is left out
+     * @param rows of the model's embedding; a row without a token gets a placeholder name, and a special token without a row is left out
      * @throws DataException if llama.cpp has no equivalent tokenizer; the message names the difference
      */
-    public static ObjectNode keys(Path folder, int rows) { return keys(folder, rows, GgufArchitecture.LLAMA); }
-
-    /** For Gemma 4, Ollama reads the merges of a SentencePiece tokenizer instead of its scores. */
     public static ObjectNode keys(Path folder, int rows, GgufArchitecture architecture) {
         Tokenizer tokenizer = Tokenizer.load(folder);
         Vocabulary vocabulary = tokenizer.vocabulary();

@@ -33,7 +33,7 @@ class GgufTokenizerTest {
             "llama_spm_bytefallback, default", "gemma_spm_bytefallback, default"})
     void thereAndBack(String name, String cut) {
         Path source = Golden.path("tokenizers", name);
-        ObjectNode keys = GgufTokenizer.keys(source, 520);
+        ObjectNode keys = GgufTokenizer.keys(source, 520, GgufArchitecture.LLAMA);
         assertThat(keys.path("tokenizer.ggml.pre").stringValue()).isEqualTo(cut);
         assertThat(keys.path("tokenizer.ggml.tokens").size()).isEqualTo(520);
         GgufTokenizer.write(keys, folder);
@@ -56,7 +56,7 @@ class GgufTokenizerTest {
         BpeSettings settings = new BpeSettings(300, List.of("<|end|>"), Map.of("eos_token", "<|end|>"), 100, "");
         new BpeTrainer(settings).train(texts).write(folder);
         Tokenizer original = Tokenizer.load(folder);
-        ObjectNode keys = GgufTokenizer.keys(folder, 300);
+        ObjectNode keys = GgufTokenizer.keys(folder, 300, GgufArchitecture.LLAMA);
         assertThat(keys.path("tokenizer.ggml.tokens").valueStream().map(JsonNode::stringValue)).contains(" 5");
         Path other = folder.resolve("other");
         assertThat(other.toFile().mkdir()).isTrue();
@@ -69,7 +69,7 @@ class GgufTokenizerTest {
     @Tag("golden")
     @ValueSource(strings = {"bert_wordpiece", "t5_unigram"})
     void othersAreRefused(String name) {
-        assertThatThrownBy(() -> GgufTokenizer.keys(Golden.path("tokenizers", name), 520))
+        assertThatThrownBy(() -> GgufTokenizer.keys(Golden.path("tokenizers", name), 520, GgufArchitecture.LLAMA))
                 .hasMessageContaining("which llama.cpp does not support").hasMessageContaining("gpt-2, smollm");
     }
 
@@ -140,8 +140,10 @@ class GgufTokenizerTest {
     void onlySpecialTokensMayLackARow() {
         Path source = changed("gemma_spm_bytefallback", root -> add(root, "<image>", true));
         int rows = Vocabulary.read(source).size() - 1;
-        assertThat(types(GgufTokenizer.keys(source, rows))).hasSize(rows).doesNotContainKey("<image>");
-        assertThatThrownBy(() -> GgufTokenizer.keys(source, 300)).hasMessageContaining("a row for the ordinary token");
+        assertThat(types(GgufTokenizer.keys(source, rows, GgufArchitecture.LLAMA))).hasSize(rows)
+                .doesNotContainKey("<image>");
+        assertThatThrownBy(() -> GgufTokenizer.keys(source, 300, GgufArchitecture.LLAMA))
+                .hasMessageContaining("a row for the ordinary token");
     }
 
     @Test
@@ -149,9 +151,10 @@ class GgufTokenizerTest {
         Function<Boolean, Path> removing = invert -> changed("llama3_bytelevel",
                 root -> root.withObject("/pre_tokenizer/pretokenizers/0").put("behavior", "Removed").put("invert",
                         invert));
-        assertThat(GgufTokenizer.keys(removing.apply(true), 520))
-                .isEqualTo(GgufTokenizer.keys(Golden.path("tokenizers", "llama3_bytelevel"), 520));
-        assertThatThrownBy(() -> GgufTokenizer.keys(removing.apply(false), 520))
+        assertThat(GgufTokenizer.keys(removing.apply(true), 520, GgufArchitecture.LLAMA))
+                .isEqualTo(
+                        GgufTokenizer.keys(Golden.path("tokenizers", "llama3_bytelevel"), 520, GgufArchitecture.LLAMA));
+        assertThatThrownBy(() -> GgufTokenizer.keys(removing.apply(false), 520, GgufArchitecture.LLAMA))
                 .hasMessageContaining("with the behavior Removed");
     }
 
@@ -168,7 +171,8 @@ class GgufTokenizerTest {
         });
         String name = GgufStripping.name("chat", source, warnings::add);
         assertThat(warnings).isEmpty();
-        GgufTokenizer.write(GgufTokenizer.keys(source, 530).put(GgufStripping.NAME, name), folder);
+        GgufTokenizer.write(GgufTokenizer.keys(source, 530, GgufArchitecture.LLAMA).put(GgufStripping.NAME, name),
+                folder);
         Tokenizer read = Tokenizer.load(folder);
         assertThat(read.encode("<|user|>\nHi")).isEqualTo(read.encode("<|user|>Hi"));
         assertThat(read.encode("<s>\nHi")).isNotEqualTo(read.encode("<s>Hi"));

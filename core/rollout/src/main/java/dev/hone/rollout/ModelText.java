@@ -12,6 +12,7 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.TemplateVariables;
 import dev.hone.text.tokenizer.Tokenizer;
+import java.util.List;
 
 /**
  * The text side of a model: its tokenizer, its chat template and its settings for generation.
@@ -55,7 +56,8 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
      */
     public ImageOptions images(ImageOptions.Sources sources, Optional<Path> folder) {
         return ImageTokenizer.processor(tokenizer).filter(any -> sources != ImageOptions.Sources.NONE)
-                .map(processor -> new ImageOptions(sources, folder, processor.marker())).orElse(ImageOptions.NONE);
+                .map(processor -> new ImageOptions(sources, folder, processor.marker(), List.of()))
+                .orElse(ImageOptions.NONE);
     }
 
     /** Reads {@code generation_config.json}, or {@code config.json} if the model has none. */

@@ -64,7 +64,7 @@ class AdapterRequestsTest {
         try (Decoder model = SmallModel.make(3);
                 Adapter first = adapter(model, LoraSpec.allLinear(2, 4), 1);
                 Adapter second = adapter(model, LoraSpec.allLinear(4, 4), 2);
-                Adapter third = adapter(model, new PrefixSpec(3, OptionalInt.empty()), 3)) {
+                Adapter third = adapter(model, new PrefixSpec(3, OptionalInt.empty(), List.of()), 3)) {
             third.off();
             EngineLimits limits = new EngineLimits(3, Long.MAX_VALUE, Long.MAX_VALUE).serving(20);
             RolloutEngine engine = new RolloutEngine(model, limits, Optional.empty());

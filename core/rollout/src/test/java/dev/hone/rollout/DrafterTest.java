@@ -184,7 +184,8 @@ class DrafterTest {
     void adaptersKeepTheirAnswers() {
         try (Decoder model = SmallModel.make(3);
                 Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4), 1);
-                Adapter prefix = AdapterRequestsTest.adapter(model, new PrefixSpec(3, OptionalInt.empty()), 3)) {
+                Adapter prefix = AdapterRequestsTest.adapter(model, new PrefixSpec(3, OptionalInt.empty(), List.of()),
+                        3)) {
             prefix.off();
             Request request = requests(GREEDY.withMaxNewTokens(30)).getFirst();
             assertThat(requireSameAnswers(model, List.of(request, request.with(lora), request.with(prefix))))

@@ -24,7 +24,7 @@ class StopRuleTest {
         try (Stream<Path> files = Files.list(Golden.path("tokenizers", "qwen_bytelevel"))) {
             for (Path file : files.toList()) { Files.copy(file, folder.resolve(file.getFileName())); }
         }
-        AddedTokens.add(folder, List.of("[THINK]", "[/THINK]"), Map.of());
+        AddedTokens.add(folder, List.of("[THINK]", "[/THINK]"), _ -> true, Map.of());
         replies = new ReplyDecoder(Tokenizer.load(folder), ChatTemplate.parse("{% for m in messages %}{{ m.role }}:"
                 + "{{ '[THINK]' ~ m.thinking ~ '[/THINK]' if m.thinking }}{{ m.content }}{% endfor %}").replyFormat());
     }

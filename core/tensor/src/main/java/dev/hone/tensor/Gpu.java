@@ -30,10 +30,6 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     private static final int HOPPER = 9;
     private static final Map<Device, Boolean> GROUPED = new ConcurrentHashMap<>();
 
-    public Gpu(boolean natives, boolean loaded, List<String> missing, OptionalInt driver, int found, int devices) {
-        this(natives, loaded, missing, driver, found, devices, List.of());
-    }
-
     /** The reason why no GPU is used, and a fix. */
     public record Problem(String cause, String advice) {
         @Override public String toString() { return cause + ". " + advice; }

@@ -61,9 +61,6 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
         return device.kind() == Device.Kind.CUDA ? CudaDriver.memory(device.index()) : memory();
     }
 
-    /** Resident memory of this process in bytes; 0 if unknown. */
-    public static long resident() { return SystemFacts.current().resident().now(); }
-
     public static long peakResident() { return SystemFacts.current().resident().peak(); }
 
     /** Bytes that this process can still fill before the system ends it, with swap space. Unlimited if unknown. */

@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.system.SystemFacts;
 import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,7 @@ class CLibraryTest {
     /** In a new process, because the C library would serve the blocks from memory that other tests have freed. */
     @Test
     void freedMemoryGoesBackToTheSystem() throws Exception {
-        Assumptions.assumeTrue(Machine.resident() > 0, "a system that does not report its memory");
+        Assumptions.assumeTrue(SystemFacts.current().resident().now() > 0, "a system that does not report its memory");
         ChildJvm.Result result = ChildJvm.run(Program.class);
         assertThat(result.exitCode()).as(result.errors()).isZero();
     }
@@ -30,9 +31,9 @@ class CLibraryTest {
         private static void largeBlocks() {
             List<Tensor> all = Stream.generate(() -> Scope.owned(() -> Tensors.full(1, DType.FLOAT32, 3 << 20)))
                     .limit(16).toList(); // 12 MiB each
-            long before = Machine.resident();
+            long before = SystemFacts.current().resident().now();
             for (int i = 0; i < 16; i += 2) { all.get(i).close(); }
-            assertThat(before - Machine.resident()).isGreaterThan(80L << 20);
+            assertThat(before - SystemFacts.current().resident().now()).isGreaterThan(80L << 20);
             for (int i = 1; i < 16; i += 2) { all.get(i).close(); }
         }
 
@@ -42,9 +43,9 @@ class CLibraryTest {
                     .limit(4096).toList(); // 64 MiB
             Tensor last = Scope.owned(() -> Tensors.full(1, DType.FLOAT32, 4 << 10));
             all.forEach(Tensor::close);
-            long before = Machine.resident();
+            long before = SystemFacts.current().resident().now();
             CLibrary.returnFreed();
-            assertThat(before - Machine.resident()).isGreaterThan(50L << 20);
+            assertThat(before - SystemFacts.current().resident().now()).isGreaterThan(50L << 20);
             last.close();
         }
     }

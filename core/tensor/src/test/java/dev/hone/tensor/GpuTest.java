@@ -13,7 +13,8 @@ class GpuTest {
     private static final OptionalInt NEW = OptionalInt.of(13010);
 
     private static String problem(boolean natives, List<String> missing, OptionalInt driver, int found) {
-        return new Gpu(natives, natives, missing, driver, found, 0).problem().map(Gpu.Problem::toString).orElse("");
+        return new Gpu(natives, natives, missing, driver, found, 0, List.of()).problem().map(Gpu.Problem::toString)
+                .orElse("");
     }
 
     @Test
@@ -84,13 +85,15 @@ class GpuTest {
 
     @Test
     void aDeviceThatIsNotThereIsRefusedWithTheCause() {
-        assertThat(Device.cuda(1).among(new Gpu(true, true, List.of(), NEW, 2, 2))).isEqualTo(Device.cuda(1));
-        assertThat(refusal(Device.cuda(9), new Gpu(true, true, List.of(), NEW, 2, 2))).contains("cuda:9",
+        assertThat(Device.cuda(1).among(new Gpu(true, true, List.of(), NEW, 2, 2, List.of())))
+                .isEqualTo(Device.cuda(1));
+        assertThat(refusal(Device.cuda(9), new Gpu(true, true, List.of(), NEW, 2, 2, List.of()))).contains("cuda:9",
                 "cuda:0 to cuda:1", "CUDA_VISIBLE_DEVICES");
-        assertThat(refusal(Device.cuda(1), new Gpu(true, true, List.of(), NEW, 1, 1))).contains("cuda:0, the only GPU");
-        assertThat(refusal(Device.cuda(0), new Gpu(true, false, List.of(), OptionalInt.of(12080), 1, 0)))
+        assertThat(refusal(Device.cuda(1), new Gpu(true, true, List.of(), NEW, 1, 1, List.of())))
+                .contains("cuda:0, the only GPU");
+        assertThat(refusal(Device.cuda(0), new Gpu(true, false, List.of(), OptionalInt.of(12080), 1, 0, List.of())))
                 .contains("auto or cpu, because the NVIDIA driver is for CUDA 12.8").contains("Install the driver 580");
-        assertThat(refusal(Device.cuda(0), new Gpu(false, false, List.of(), OptionalInt.empty(), 0, 0)))
+        assertThat(refusal(Device.cuda(0), new Gpu(false, false, List.of(), OptionalInt.empty(), 0, 0, List.of())))
                 .contains("no NVIDIA GPU", "hone doctor");
     }
 
@@ -105,7 +108,7 @@ class GpuTest {
     @Test
     void noProblemWithoutAGpuOrWithOneInUse() {
         assertThat(problem(false, List.of(), OptionalInt.empty(), 0)).isEmpty();
-        assertThat(new Gpu(true, true, List.of(), NEW, 1, 1).problem()).isEmpty();
+        assertThat(new Gpu(true, true, List.of(), NEW, 1, 1, List.of()).problem()).isEmpty();
         assertThat(Gpu.here().devices()).isEqualTo(Engine.cudaDevices());
     }
 

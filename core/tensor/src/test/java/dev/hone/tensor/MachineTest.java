@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.tensor.system.Processor;
+import dev.hone.tensor.system.SystemFacts;
 import dev.hone.tensor.system.SystemFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class MachineTest {
         assertThat(here.processors()).isPositive();
         assertThat(Machine.cores()).isBetween(1, here.processors());
         assertThat(Machine.memoryAvailable()).isBetween(1L, here.memoryBytes());
-        assertThat(Machine.resident()).isLessThanOrEqualTo(Machine.peakResident());
+        assertThat(SystemFacts.current().resident().now()).isLessThanOrEqualTo(Machine.peakResident());
         assertThat(here.os()).contains(System.getProperty("os.arch"));
         assertThat(here.java()).startsWith("2");
     }

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
+import dev.hone.tensor.system.SystemFacts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,9 +29,9 @@ class PagesTest {
         })));
         try (SafetensorsFile file = SafetensorsFile.open(path); Scope scope = Scope.open()) {
             assertThat(sum(file)).isEqualTo(3.0 * SIZE);
-            long held = Machine.resident();
+            long held = SystemFacts.current().resident().now();
             file.giveBack("x");
-            assertThat(held - Machine.resident()).isGreaterThan(SIZE / 2);
+            assertThat(held - SystemFacts.current().resident().now()).isGreaterThan(SIZE / 2);
             assertThat(sum(file)).isEqualTo(3.0 * SIZE);
         }
     }

@@ -11,6 +11,4 @@ import module java.base;
  */
 public record RenderedText(String text, List<Span> generated, TextSources sources) {
     public RenderedText { generated = List.copyOf(generated); }
-
-    public RenderedText(String text, List<Span> generated) { this(text, generated, TextSources.NONE); }
 }

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
 import dev.hone.eval.GateException;
-import dev.hone.eval.PackagedModel;
+import dev.hone.runtime.JarModels;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -63,9 +63,9 @@ public final class ModelGateExtension implements BeforeTestExecutionCallback, Pa
     }
 
     private static String model(String name) {
-        return Files.isDirectory(Path.of(name)) || !PackagedModel.exists(name)
+        return Files.isDirectory(Path.of(name)) || !JarModels.exists(name)
                 ? name
-                : PackagedModel.folder(name).toString();
+                : JarModels.folder(name).toString();
     }
 
     private static Map<String, String> pairs(String[] texts) {

@@ -10,6 +10,7 @@ import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.Reply;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.rollout.sampling.Penalties;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
@@ -54,10 +55,9 @@ final class Conversion {
         List<Map<String, Object>> tools = given(request.toolSpecifications()).orElse(List.of()).stream()
                 .map(Conversion::tool).toList();
         ReplyOptions options = new ReplyOptions(given(request.maxOutputTokens()), given(request.temperature()),
-                given(request.topK()),
-                given(request.topP()), Optional.empty(), Optional.empty(), Optional.empty(),
-                given(request.stopSequences()).orElse(List.of()),
-                Set.of(), false, 0, 1, ReportedLogProbs.CHOSEN, given(request.modelName()).filter(adapters::contains));
+                given(request.topK()), given(request.topP()), Optional.empty(), Optional.empty(), Optional.empty(),
+                given(request.stopSequences()).orElse(List.of()), Set.of(), false, 0, 1, ReportedLogProbs.CHOSEN,
+                given(request.modelName()).filter(adapters::contains), Penalties.NONE, Optional.empty());
         return new ChatRequest(request.messages().stream().map(Conversion::message).toList(), tools,
                 choice(request, tools),
                 given(request.responseFormat()).filter(format -> format.type() == ResponseFormatType.JSON)

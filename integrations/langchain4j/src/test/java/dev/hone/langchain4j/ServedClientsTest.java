@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -48,7 +49,7 @@ class ServedClientsTest {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }, ServedModels.Offer.NONE);
+        }, WeightFormat.AUTO, ServedModels.Offer.NONE, Optional.empty());
         models.add("small", folder);
         server = WebServer.start(ServerSettings.local(), Optional.of(KEY), OpenAiRoutes.of(models, new Metrics()),
                 line -> {});

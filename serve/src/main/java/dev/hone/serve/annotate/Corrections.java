@@ -74,7 +74,7 @@ final class Corrections {
             if (!kinds.contains(reply.isClass()) || item.answers().size() != 1) { return; }
             List<Judgement> done = feedback.done(item.id());
             List<Judgement> corrections = done.stream().filter(Judgement::corrects).toList();
-            corrections.forEach(each -> entries.put(Reviews.item(each), new Entry(reply, each.text(), log)));
+            corrections.forEach(each -> entries.put(each.id(), new Entry(reply, each.text(), log)));
             if (!reply.isClass()) { return; }
             if (reviewed.contains(Reviews.classItem(item.id()))
                     || corrections.isEmpty()

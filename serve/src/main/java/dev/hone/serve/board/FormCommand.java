@@ -23,10 +23,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check,
         List<String> flags, List<Supplier<ConfigReader>> stages) {
-    public FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check) {
-        this(name, summary, reader, check, List.of(), List.of());
-    }
-
     /** Whether the command passes a key to its stages, such as {@code threads} or {@code sft.learning_rate}. */
     boolean passes(String key) {
         String setting = key.replaceFirst("^\\w[\\w-]*\\.", "");
@@ -52,10 +48,11 @@ public record FormCommand(String name, String summary, Supplier<ConfigReader> re
     static List<FormCommand> training() {
         List<FormCommand> commands = new ArrayList<>();
         commands.add(
-                new FormCommand("train", "Hone chooses the method and the settings", Launcher::commonReader, _ -> {}));
+                new FormCommand("train", "Hone chooses the method and the settings", Launcher::commonReader, _ -> {},
+                        List.of(), List.of()));
         for (Objectives.Entry entry : Objectives.commands()) {
             commands.add(new FormCommand(entry.name(), entry.summary(), () -> Methods.reader(entry),
-                    config -> Recipes.require(JobSettings.of(config, Methods.settings(entry)))));
+                    config -> Recipes.require(JobSettings.of(config, Methods.settings(entry))), List.of(), List.of()));
         }
         return commands;
     }

@@ -35,7 +35,7 @@ final class FormattedAnswers implements EpisodeSource {
         List<Rollout> answers = policy.engine().generate(
                 tasks.stream().map(task -> new PromptTokens(task.index(), task.promptIds())).toList(),
                 generation.with(generation.support().withConstraint(new GrammarConstraint(known))));
-        return answers.stream().map(answer -> new Episode(answer.prompt(), answer.sample(), List.of(answer),
+        return answers.stream().map(answer -> new Episode(answer.prompt(), answer.sample(), List.of(answer), List.of(),
                 Optional.empty(), Map.of())).toList();
     }
 }

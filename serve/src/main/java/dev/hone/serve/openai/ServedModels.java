@@ -64,12 +64,8 @@ public final class ServedModels implements AutoCloseable {
         default boolean delete(String name) { return false; }
     }
 
-    /** @param opener opens a model folder */
-    public ServedModels(Function<Path, LocalModel> opener, Offer offered) {
-        this(opener, WeightFormat.AUTO, offered, Optional.empty());
-    }
-
     /**
+     * @param opener opens a model folder
      * @param format in which {@code opener} opens the weights
      * @param bestOf picks the answers of all models
      */

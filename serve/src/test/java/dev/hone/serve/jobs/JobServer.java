@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
@@ -29,7 +30,8 @@ record JobServer(Path folder, FineTuningService jobs, ServedModels models, WebSe
                 Map.of("gpt-4.1-mini*", Golden.path("runs", "init").toString()), 1, all, false), JudgeSettings.none(),
                 log::add);
         ServedModels models = new ServedModels(model -> LocalModel.open(model,
-                () -> Models.decoder(model, DType.FLOAT32, Device.CPU), "chatml", 8), jobs::models);
+                () -> Models.decoder(model, DType.FLOAT32, Device.CPU), "chatml", 8), WeightFormat.AUTO, jobs::models,
+                Optional.empty());
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(jobs.routes());
         return new JobServer(folder, jobs, models,

@@ -6,6 +6,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.RawClient;
@@ -31,12 +32,11 @@ class ImageRoutesTest {
     private static SmallServer start(Path model) { return start(model, _ -> {}); }
 
     private static SmallServer start(Path model, Consumer<Decoder> opened) {
-        ServedModels models = new ServedModels(
-                each -> LocalModel.open(each, () -> {
-                    Decoder decoder = Models.decoder(each, DType.FLOAT32, Device.CPU);
-                    opened.accept(decoder);
-                    return decoder;
-                }, "", 8), Map::of);
+        ServedModels models = new ServedModels(each -> LocalModel.open(each, () -> {
+            Decoder decoder = Models.decoder(each, DType.FLOAT32, Device.CPU);
+            opened.accept(decoder);
+            return decoder;
+        }, "", 8), WeightFormat.AUTO, Map::of, Optional.empty());
         models.add(SmallServer.MODEL, model);
         return new SmallServer(models, WebServer.start(ServerSettings.local(), Optional.empty(),
                 OpenAiRoutes.of(models, new Metrics()), System.err::println), List.of());

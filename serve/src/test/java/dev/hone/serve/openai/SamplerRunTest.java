@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.environment.Environment;
+import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.environment.Observation;
 import dev.hone.model.HubConfig;
@@ -189,7 +190,8 @@ class SamplerRunTest {
         TestSampler one = start("hone");
         TestSampler two = start("hone");
         String line = GRPO + " --max_completion_length 48 --stop_strings e,o,t --max_steps 2";
-        UnaryOperator<RunContext> plays = context -> context.with(new EpisodePlayer((task, seed) -> new Partner()));
+        UnaryOperator<RunContext> plays = context -> context
+                .with(new EpisodePlayer((task, seed) -> new Partner(), EpisodeLimits.DEFAULT));
         run("local", line, Collective.ALONE, plays);
         run("remote", line + on(one, two), Collective.ALONE, plays);
         assertLikeLocal("remote");

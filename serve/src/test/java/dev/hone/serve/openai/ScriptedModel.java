@@ -36,12 +36,13 @@ public final class ScriptedModel {
                 _ -> {});
         ResponseStore store = new ResponseStore();
         List<Route> routes = new ArrayList<>(ResponsesRoute.stored("/v1", _ -> store));
-        routes.add(Route.post("/v1/responses",
+        routes.add(Route.post("/v1/responses", "",
                 request -> new ResponsesRoute(new Metrics()).answer(request.json(), model, store)));
-        routes.add(Route.post("/v1/chat/completions",
+        routes.add(Route.post("/v1/chat/completions", "",
                 request -> new ChatRoute(new Metrics()).answer(request.json(), model)));
         routes.add(
-                Route.post("/v1/messages", request -> new MessagesRoute(new Metrics()).answer(request.json(), model)));
+                Route.post("/v1/messages", "",
+                        request -> new MessagesRoute(new Metrics()).answer(request.json(), model)));
         routes.add(Route.get("/v1/models",
                 _ -> Response.json(Map.of("data", List.of(Map.of("id", "zeta"), Map.of("id", "alpha"))))));
         return routes;

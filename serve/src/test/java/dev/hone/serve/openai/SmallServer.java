@@ -4,6 +4,7 @@ import static dev.hone.serve.Waiting.patiently;
 
 import module java.base;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
@@ -39,7 +40,7 @@ public record SmallServer(ServedModels models, WebServer server, List<String> lo
         ServedModels models = new ServedModels(
                 model -> LocalModel.open(model, () -> Models.decoder(model, dtype, Device.CPU),
                         each -> ModelText.open(each, "chatml"), queue, drafts),
-                Map::of);
+                WeightFormat.AUTO, Map::of, Optional.empty());
         models.add(MODEL, folder(folder));
         return new SmallServer(models, WebServer.start(settings, key, OpenAiRoutes.of(models, new Metrics()), log::add),
                 log);

@@ -4,6 +4,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Json;
@@ -66,7 +67,7 @@ final class TestSampler implements AutoCloseable {
         this.quantised = QuantisedFormat.of(model).isPresent();
         this.models = new ServedModels(
                 folder -> LocalModel.open(folder, () -> Models.decoder(folder, dtype, Device.CPU), "chatml", 256),
-                Map::of);
+                WeightFormat.AUTO, Map::of, Optional.empty());
         models.add(MODEL, model);
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(WeightRoutes.of(models, weights));

@@ -130,7 +130,7 @@ class BoardPageTest {
         AtomicReference<String> status = new AtomicReference<>("running");
         Route jobs = Route.get("/v1/fine_tuning/jobs", _ -> Response.text("application/json",
                 job.formatted("ftjob-12345678", status.get(), MARKUP)));
-        Route pause = Route.post("/v1/fine_tuning/jobs/{id}/pause", _ -> {
+        Route pause = Route.post("/v1/fine_tuning/jobs/{id}/pause", "", _ -> {
             status.set("paused");
             return Response.json(Map.of());
         });

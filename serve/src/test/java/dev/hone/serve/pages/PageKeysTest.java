@@ -68,7 +68,7 @@ class PageKeysTest {
                     assertThat(client.send("GET", path, "", rater).status()).as(path).isEqualTo(403);
                 }
                 for (Route route : Stream.concat(board.routes().stream(),
-                        Stream.of(Route.post("/board/raters", _ -> Response.json("")))).toList()) {
+                        Stream.of(Route.post("/board/raters", "", _ -> Response.json("")))).toList()) {
                     assertThat(
                             client.send(route.method(), route.path().replaceAll("[{}]", "") + "?run=first", "", rater)
                                     .status())

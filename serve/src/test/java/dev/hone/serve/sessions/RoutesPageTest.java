@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.annotate.Annotation;
@@ -51,7 +52,8 @@ class RoutesPageTest {
     private String text() throws IOException {
         Path data = Files.writeString(folder.resolve("data.jsonl"),
                 "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"]}");
-        try (ServedModels models = new ServedModels(_ -> { throw new AssertionError(); }, ServedModels.Offer.NONE);
+        try (ServedModels models = new ServedModels(_ -> { throw new AssertionError(); }, WeightFormat.AUTO,
+                ServedModels.Offer.NONE, Optional.empty());
                 FineTuningService jobs = new FineTuningService(
                         ConfigReader.record(FineTuningSettings.class,
                                 Map.of("jobs", folder.resolve("jobs").toString())),

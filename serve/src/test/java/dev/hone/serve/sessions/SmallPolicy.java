@@ -48,7 +48,7 @@ record SmallPolicy(Decoder model, Policy policy) implements AutoCloseable {
 
     Task task(int index, String question) {
         List<Message> messages = List.of(Message.user(question));
-        return new Task(index, messages, policy.tokenizer().encode(policy.template()
+        return new Task(index, messages, List.of(), policy.tokenizer().encode(policy.template()
                 .render(messages, ChatTemplate.Options.PROMPT).text()), Map.of("answer", "4"));
     }
 

@@ -53,7 +53,7 @@ final class ObjectiveMetrics {
         return switch (type.getSimpleName()) {
             case "TokenInputs" -> new TokenInputs(numbers(-1, -2), numbers(-3, -3), numbers(1, 1), 2);
             case "TeacherInputs" -> new TeacherInputs(Tensors.of(new double[4], 2, 2), Tensors.of(new double[4], 2, 2),
-                    numbers(1, 1), 2);
+                    numbers(1, 1), 2, Optional.empty());
             case "AlignedInputs" -> new AlignedInputs(Tensors.of(new double[4], 2, 2), Tensors.of(new double[4], 2, 2),
                     new AlignedInputs.Common(places(0), places(1), places(1), places(0)), numbers(1, 1),
                     Tensors.of(new double[1]).sum());
@@ -69,7 +69,8 @@ final class ObjectiveMetrics {
             case "CostInputs" ->
                 new CostInputs(numbers(-1, 1), numbers(2, 2), numbers(1, -1), numbers(-1, -1), TOTALS);
             case "RolloutInputs" -> new RolloutInputs(completions(), fours(-1), fours(1), fours(1),
-                    Optional.of(fours(2)), List.of(new RolloutInputs.Critic(fours(0), fours(0), fours(1))), TOTALS,
+                    Optional.of(fours(2)),
+                    List.of(new RolloutInputs.Critic(fours(0), fours(0), fours(1), Optional.empty())), TOTALS,
                     4, List.of(2),
                     Optional.of(new RolloutInputs.Taught(fours(-1), fours(1), Optional.empty())));
             case "XpoInputs" -> new XpoInputs(new PairInputs(completions(), completions(), Optional.empty(),

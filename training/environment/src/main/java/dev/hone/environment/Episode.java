@@ -31,11 +31,6 @@ public record Episode(int task, int sample, List<Rollout> rows, List<Message> tu
         }
     }
 
-    /** An episode without messages. */
-    public Episode(int task, int sample, List<Rollout> rows, Optional<Score> reward, Map<String, Double> metrics) {
-        this(task, sample, rows, List.of(), reward, metrics);
-    }
-
     /** The whole conversation, for example as training data. */
     public List<Message> conversation(Task played) { return joined(played.messages(), turns); }
 
@@ -77,6 +72,6 @@ public record Episode(int task, int sample, List<Rollout> rows, List<Message> tu
 
     /** An episode that could not start or whose environment failed. It is left out of the training and counted. */
     public static Episode unusable(int task, int sample, String reason) {
-        return new Episode(task, sample, List.of(), Optional.of(Score.unusable(reason)), Map.of());
+        return new Episode(task, sample, List.of(), List.of(), Optional.of(Score.unusable(reason)), Map.of());
     }
 }

@@ -25,9 +25,6 @@ public final class EpisodePlayer implements EpisodeSource {
         this.free = new Semaphore(limits.together(), true);
     }
 
-    /** With the default limits. */
-    public EpisodePlayer(EnvironmentFactory environments) { this(environments, EpisodeLimits.DEFAULT); }
-
     @Override public List<Episode> play(List<Task> tasks, Policy policy, GenerationConfig generation) {
         HarmlessText harmless = HarmlessText.of(policy.tokenizer().vocabulary());
         int samples = generation.samplesPerPrompt();

@@ -27,9 +27,4 @@ public record Task(int index, List<Message> messages, List<?> tools, int[] promp
     public Task(int index, List<Message> messages, List<?> tools, int[] promptIds, Map<String, String> facts) {
         this(index, messages, tools, promptIds, facts, Map.of());
     }
-
-    /** A task without tools. */
-    public Task(int index, List<Message> messages, int[] promptIds, Map<String, String> facts) {
-        this(index, messages, List.of(), promptIds, facts);
-    }
 }

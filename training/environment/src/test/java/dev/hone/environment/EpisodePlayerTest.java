@@ -51,7 +51,8 @@ class EpisodePlayerTest {
     static void close() { policy.close(); }
 
     private static Task task(int index) {
-        return new Task(index, List.of(Message.user("Fill up the bolts.")), new int[]{1, 2}, Map.of("wanted", "5"));
+        return new Task(index, List.of(Message.user("Fill up the bolts.")), List.of(), new int[]{1, 2},
+                Map.of("wanted", "5"));
     }
 
     private static Episode play(EnvironmentFactory environments, EpisodeLimits limits, GenerationConfig generation) {
@@ -116,7 +117,7 @@ class EpisodePlayerTest {
     private static Episode expecting(String calls, String... replies) {
         Task task = new Task(0, List.of(Message.user("Fill up.")), List.of(new AnnotatedTools(Stock.class).json()),
                 new int[]{1, 2}, Map.of("answers", calls));
-        try (EpisodePlayer player = new EpisodePlayer(Environments.named("tools"))) {
+        try (EpisodePlayer player = new EpisodePlayer(Environments.named("tools"), EpisodeLimits.DEFAULT)) {
             return player.play(List.of(task), policy.policy(), policy.replies(800, 1, replies)).getFirst();
         }
     }
@@ -231,7 +232,7 @@ class EpisodePlayerTest {
             seeds.computeIfAbsent(task.index(), any -> ConcurrentHashMap.newKeySet()).add(seed);
             return tool(() -> "").create(task, seed);
         };
-        try (EpisodePlayer player = new EpisodePlayer(environments)) {
+        try (EpisodePlayer player = new EpisodePlayer(environments, EpisodeLimits.DEFAULT)) {
             List<Episode> all = player.play(List.of(task(4), task(2)), policy.policy(), policy.replies(99, 3, "Hi."));
             assertThat(all).extracting(Episode::task).containsExactly(4, 4, 4, 2, 2, 2);
             assertThat(all).extracting(Episode::sample).containsExactly(0, 1, 2, 0, 1, 2);

@@ -51,7 +51,7 @@ class TemplateEpisodesTest {
         try (Stream<Path> files = Files.list(Golden.path("tokenizers", "qwen_bytelevel"))) {
             for (Path file : files.toList()) { Files.copy(file, folder.resolve(file.getFileName())); }
         }
-        AddedTokens.add(folder, ENDS, Map.of());
+        AddedTokens.add(folder, ENDS, _ -> true, Map.of());
         policy = Scripted.of(Tokenizer.load(folder), ChatTemplate.named("chatml"), "</s>");
         player = policy.policy();
         ends = ENDS.stream().map(end -> policy.tokenizer().encode(end)[0]).collect(Collectors.toSet());
@@ -135,9 +135,9 @@ class TemplateEpisodesTest {
         String answer = "Well.</think>Yes.</s>"; // the prompt can have opened the reasoning
         List<int[]> replies = Stream.concat(BEDS.stream().map(bed -> call(template, bed)), Stream.of(answer))
                 .map(TemplateEpisodesTest::pieces).toList();
-        Task task = new Task(0, List.of(QUESTION), new int[]{1}, Map.of());
+        Task task = new Task(0, List.of(QUESTION), List.of(), new int[]{1}, Map.of());
         Episode episode;
-        try (EpisodePlayer episodes = new EpisodePlayer((any, seed) -> new Garden(calls))) {
+        try (EpisodePlayer episodes = new EpisodePlayer((any, seed) -> new Garden(calls), EpisodeLimits.DEFAULT)) {
             episode = episodes.play(List.of(task), new Policy(player.engine(), policy.tokenizer(), template),
                     policy.replies(3000, 1, ends, replies)).getFirst();
         } catch (RuntimeException failed) {

@@ -37,7 +37,7 @@ class TurnWriterTest {
         try (Stream<Path> files = Files.list(Golden.path("tokenizers", "qwen_bytelevel"))) {
             for (Path file : files.toList()) { Files.copy(file, folder.resolve(file.getFileName())); }
         }
-        AddedTokens.add(folder, ENDS, Map.of());
+        AddedTokens.add(folder, ENDS, _ -> true, Map.of());
         Tokenizer tokenizer = Tokenizer.load(folder);
         Set<Integer> ends = ENDS.stream().map(end -> tokenizer.encode(end)[0]).collect(Collectors.toSet());
         SoftAssertions all = new SoftAssertions();

@@ -24,13 +24,6 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
     /** The metric for the change of the policy since it generated the completions, in nats per token. */
     public static final String APPROXIMATE_KL = "policy/approxkl_avg";
 
-    /** For a single prompt, without a teacher. */
-    public RolloutInputs(CompletionInputs completions, Tensor behaviour, Tensor advantages, Tensor weights,
-            Optional<Tensor> entropy, List<Critic> critics, LossDivisors totals, int limit) {
-        this(completions, behaviour, advantages, weights, entropy, critics, totals, limit,
-                List.of(completions.count()), Optional.empty());
-    }
-
     public RolloutInputs {
         long tokens = completions.logProbs().count();
         LossInputs.requireLength(tokens, "behaviour, advantages and weights", behaviour, advantages, weights);
@@ -55,11 +48,6 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
         public Critic {
             LossInputs.requireLength(values.count(), "values, old values and returns", values, oldValues, returns);
             crossEntropy.ifPresent(given -> LossInputs.requireLength(values.count(), "cross-entropy", given));
-        }
-
-        /** For a critic that predicts numbers. */
-        public Critic(Tensor values, Tensor oldValues, Tensor returns) {
-            this(values, oldValues, returns, Optional.empty());
         }
 
         /** [P] error of the values: their cross-entropy, or their squared distance from the returns */

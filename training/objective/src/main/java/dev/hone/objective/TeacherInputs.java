@@ -33,11 +33,6 @@ public record TeacherInputs(Tensor student, Tensor teacher, Tensor weights, doub
         }
     }
 
-    /** Without the tokens of the text. */
-    public TeacherInputs(Tensor student, Tensor teacher, Tensor weights, double tokensInStep) {
-        this(student, teacher, weights, tokensInStep, Optional.empty());
-    }
-
     public TeacherInputs {
         if (student.rank() != 2 || !Arrays.equals(student.shape(), teacher.shape())) {
             throw new IllegalArgumentException("student " + student.describe() + " and teacher " + teacher.describe()

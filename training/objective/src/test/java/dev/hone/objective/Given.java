@@ -22,17 +22,18 @@ public final class Given {
     public static RolloutInputs rollouts(CompletionInputs completions, Tensor behaviour, Tensor advantages,
             Tensor weights, LossDivisors totals, int limit) {
         return new RolloutInputs(completions, behaviour, advantages, weights, Optional.empty(), List.of(), totals,
-                limit);
+                limit, List.of(completions.count()), Optional.empty());
     }
 
     public static RolloutInputs withEntropy(RolloutInputs s, Tensor entropy) {
         return new RolloutInputs(s.completions(), s.behaviour(), s.advantages(), s.weights(), Optional.of(entropy),
-                s.critics(), s.totals(), s.limit());
+                s.critics(), s.totals(), s.limit(), List.of(s.completions().count()), Optional.empty());
     }
 
     /** With one critic. */
     public static RolloutInputs withCritic(RolloutInputs s, Tensor values, Tensor oldValues, Tensor returns) {
         return new RolloutInputs(s.completions(), s.behaviour(), s.advantages(), s.weights(), s.entropy(),
-                List.of(new RolloutInputs.Critic(values, oldValues, returns)), s.totals(), s.limit());
+                List.of(new RolloutInputs.Critic(values, oldValues, returns, Optional.empty())), s.totals(), s.limit(),
+                List.of(s.completions().count()), Optional.empty());
     }
 }

@@ -2,10 +2,10 @@ package dev.hone.pipeline;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
 
@@ -73,7 +73,8 @@ public final class PipelineProgress implements RunListener {
         Stored stored = read(out);
         Map<String, Double> all = new TreeMap<>(stored.planned);
         all.putAll(seconds);
-        RunFiles.replace(out.resolve(FILE), CheckpointJson.bytes(new Stored(stored.stages, stored.secondsLeft, all)));
+        AtomicFiles.replace(out.resolve(FILE),
+                CheckpointJson.bytes(new Stored(stored.stages, stored.secondsLeft, all)));
     }
 
     private static Stored read(Path out) {
@@ -150,7 +151,7 @@ public final class PipelineProgress implements RunListener {
                 state.equals("done") ? 1 : (double) stage.step / Math.max(1, stage.steps), stage.seconds())));
         written = clock.getAsDouble();
         try {
-            RunFiles.replace(out.resolve(FILE),
+            AtomicFiles.replace(out.resolve(FILE),
                     CheckpointJson.bytes(new Stored(List.copyOf(parts.values()), secondsLeft(), planned)));
         } catch (UncheckedIOException | CheckpointException full) {
             // the stage reports a full disk, and can wait for space

@@ -21,7 +21,6 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.MessageStream;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.Verdict;
@@ -76,7 +75,7 @@ class PipelineTest {
     }
 
     private static void write(Path file, String text) {
-        RunFiles.createFolder(file.getParent());
+        AtomicFiles.createFolder(file.getParent());
         AtomicFiles.writing(file, () -> Files.writeString(file, text));
     }
 
@@ -237,7 +236,7 @@ class PipelineTest {
     @Test
     void theRemainingTimeCoversAllStagesAndFollowsTheMeasuredSpeed() {
         PipelinePlan plan = plan(TWO);
-        RunFiles.createFolder(plan.out());
+        AtomicFiles.createFolder(plan.out());
         PipelineProgress.plan(plan.out(), Map.of("sft", 100.0, "dpo", 200.0));
         AtomicLong clock = new AtomicLong();
         PipelineProgress progress = new PipelineProgress(plan.out(),

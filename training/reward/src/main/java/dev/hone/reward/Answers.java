@@ -1,14 +1,10 @@
 package dev.hone.reward;
 
 import module java.base;
-import dev.hone.reward.answer.FinalAnswer;
 
 /** Finds the marked answer in a text, and the number in it. */
 public final class Answers {
     private Answers() {}
-
-    /** The marked answer, see {@link FinalAnswer#marked}. */
-    public static Optional<String> marked(String text) { return FinalAnswer.marked(text); }
 
     /** The text between the last pair of tags with a name; the whole text for an empty name. */
     public static Optional<String> tagged(String text, String tag) {

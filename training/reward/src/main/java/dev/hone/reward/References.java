@@ -12,16 +12,13 @@ public final class References {
      * column is missing or blank.
      */
     public static List<String> of(RewardInput input, String fact) {
-        return text(input, fact).map(References::texts).orElse(List.of());
+        return text(input, fact).map(ExpectedAnswer::texts).orElse(List.of());
     }
 
     /** The text of a column; empty if the column is missing or blank, like an empty cell of a table. */
     public static Optional<String> text(RewardInput input, String fact) {
         return input.fact(fact).filter(text -> !text.isBlank());
     }
-
-    /** The accepted answers in a value, see {@link ExpectedAnswer#texts}. */
-    public static List<String> texts(String value) { return ExpectedAnswer.texts(value); }
 
     public static Score missing(String fact) { return Score.unusable("the row has no " + fact + " to compare with"); }
 }

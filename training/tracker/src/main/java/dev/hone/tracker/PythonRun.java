@@ -1,9 +1,9 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.CheckpointFolder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.RunSettings;
@@ -63,7 +63,7 @@ final class PythonRun implements RunListener {
         }
         Path file = settings.out().resolve(NAME_FILE);
         return Map.of("resume", "allow", "name", Files.isRegularFile(file)
-                ? new String(RunFiles.read(file), StandardCharsets.UTF_8)
+                ? new String(AtomicFiles.read(file), StandardCharsets.UTF_8)
                 : settings.runName().orElse(folder));
     }
 
@@ -84,7 +84,7 @@ final class PythonRun implements RunListener {
             while (line != null && !line.startsWith(READY)) { line = answers.readLine(); }
             if (line == null) { throw new IOException("the process ended"); }
             if (module.equals(TRACKIO)) { // it changes a name that is taken
-                RunFiles.replace(settings.out().resolve(NAME_FILE),
+                AtomicFiles.replace(settings.out().resolve(NAME_FILE),
                         JSON.readTree(line.substring(READY.length())).asString().getBytes(StandardCharsets.UTF_8));
             }
             Thread.ofVirtual().start(() -> answers.lines().forEach(_ -> {})); // else a talkative client would block

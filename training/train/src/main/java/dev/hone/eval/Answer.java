@@ -2,7 +2,6 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.reward.Score;
-import dev.hone.text.template.ReplyFormat;
 
 /**
  * An answer to a question, with its scores.
@@ -17,11 +16,6 @@ import dev.hone.text.template.ReplyFormat;
 public record Answer(String question, String text, boolean cut, Score total, Map<String, Score> scores,
         String finalAnswer) {
     public Answer { scores = Collections.unmodifiableMap(new LinkedHashMap<>(scores)); }
-
-    /** For a completion whose chat template is unknown. */
-    public Answer(String question, String text, boolean cut, Score total, Map<String, Score> scores) {
-        this(question, text, cut, total, scores, ReplyFormat.DEFAULT.read(text).answer());
-    }
 
     Answer with(String name, Score score) {
         Map<String, Score> all = new LinkedHashMap<>(scores);

@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.Score;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,7 +36,7 @@ final class EvaluationFiles {
         Path file = folder.resolve("evaluation.json");
         try {
             JsonNode json = CheckpointJson.MAPPER
-                    .readTree(Files.isRegularFile(file) ? RunFiles.read(file) : new byte[0]);
+                    .readTree(Files.isRegularFile(file) ? AtomicFiles.read(file) : new byte[0]);
             boolean two = !json.path("before").isEmpty(); // an earlier evaluation gives no metrics
             return new Models(json.path("model").asString(""),
                     Optional.of(json.path("before_model").asString("before")).filter(name -> two));
@@ -56,7 +56,7 @@ final class EvaluationFiles {
                 "the folder of an evaluation, with answers.jsonl", "hone evaluate writes it into its out folder.")
                 .done();
         List<StoredAnswer> answers = new ArrayList<>();
-        List<String> lines = new String(RunFiles.read(file), StandardCharsets.UTF_8).lines().toList();
+        List<String> lines = new String(AtomicFiles.read(file), StandardCharsets.UTF_8).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
                 JsonNode row = CheckpointJson.MAPPER.readTree(lines.get(i));
@@ -104,7 +104,7 @@ final class EvaluationFiles {
         if (!result.findings().isEmpty()) {
             json.set("findings", CheckpointJson.MAPPER.valueToTree(result.findings()));
         }
-        RunFiles.replace(out.resolve("evaluation.json"), CheckpointJson.bytes(json));
+        AtomicFiles.replace(out.resolve("evaluation.json"), CheckpointJson.bytes(json));
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < result.answers().size(); i++) {
             ObjectNode row = CheckpointJson.MAPPER.createObjectNode();
@@ -126,7 +126,7 @@ final class EvaluationFiles {
             }
             lines.append(row).append('\n');
         }
-        RunFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private static void numbers(ObjectNode json, Map<String, Double> numbers) {

@@ -23,14 +23,15 @@ final class EvaluationReport {
         for (ScoreSummary score : result.scores()) {
             if (score.value() >= 0 && score.value() <= 1 && score.other().isPresent()) {
                 ScoreSummary.Other before = score.other().get();
-                page.bars(score.name(), List.of(new ReportPage.Bar("before", before.value(), number(before.value())),
-                        new ReportPage.Bar("now", score.value(), number(score.value()))));
+                page.bars(score.name(),
+                        List.of(new ReportPage.Bar("before", before.value(), ScoreSummary.number(before.value())),
+                                new ReportPage.Bar("now", score.value(), ScoreSummary.number(score.value()))));
             }
         }
         if (!EvaluationText.fieldLines(result).isEmpty()) {
             FieldAccuracy accuracy = result.fields();
             page.table("Fields", accuracy.fields().stream().map(field -> row("field", field.name(), "accuracy",
-                    number(field.accuracy()), rows, Integer.toString(field.rows()))).toList());
+                    ScoreSummary.number(field.accuracy()), rows, Integer.toString(field.rows()))).toList());
             page.table("Most frequent confusions", accuracy.confusions().stream().limit(MAX_LISTED)
                     .map(each -> row("field", each.field(), "expected", each.expected(), "found", each.found(),
                             rows, Integer.toString(each.count())))
@@ -54,13 +55,17 @@ final class EvaluationReport {
     }
 
     private static Map<String, String> scoreRow(ScoreSummary score, String rows) {
-        Map<String, String> row = row("score", score.name(), "value", number(score.value()), "95 % interval",
-                score.interval().map(each -> number(each.low()) + " to " + number(each.high())).orElse(""),
+        Map<String, String> row = row("score", score.name(), "value", ScoreSummary.number(score.value()),
+                "95 % interval",
+                score.interval()
+                        .map(each -> ScoreSummary.number(each.low()) + " to " + ScoreSummary.number(each.high()))
+                        .orElse(""),
                 rows, score.judged() + " of " + score.questions());
         score.other().ifPresent(other -> {
-            row.put("before", number(other.value()));
-            row.put("difference", (other.difference() > 0 ? "+" : "") + number(other.difference()) + " ("
-                    + number(other.interval().low()) + " to " + number(other.interval().high()) + ")");
+            row.put("before", ScoreSummary.number(other.value()));
+            row.put("difference", (other.difference() > 0 ? "+" : "") + ScoreSummary.number(other.difference()) + " ("
+                    + ScoreSummary.number(other.interval().low()) + " to "
+                    + ScoreSummary.number(other.interval().high()) + ")");
             row.put("result",
                     other.conclusion() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
                             ? String.format(Locale.ROOT, "; %,d %s could tell", other.needed().getAsLong(), rows)
@@ -94,8 +99,6 @@ final class EvaluationReport {
     }
 
     private static String scored(Answer answer) {
-        return answer.total().usable() ? " (" + number(answer.total().total()) + ")" : "";
+        return answer.total().usable() ? " (" + ScoreSummary.number(answer.total().total()) + ")" : "";
     }
-
-    private static String number(double value) { return ScoreSummary.number(value); }
 }

@@ -2,6 +2,7 @@ package dev.hone.eval;
 
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.text.data.file.Origin;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
@@ -95,9 +96,8 @@ record EvaluationVerdict(Verdict verdict, UnaryOperator<ScoreSummary> total) {
         for (Question question : questions) {
             Answer answer = answers.get(replies.size());
             replies.add(new Measurement.Reply(rows.computeIfAbsent(question.key().normalised(), _ -> replies.size()),
-                    question.text(),
-                    String.join("\n", question.expected()), answer.cut(),
-                    RewardInput.text(question.text(), answer.text(), Map.of())));
+                    question.text(), String.join("\n", question.expected()), answer.cut(),
+                    RewardInput.text(question.text(), answer.text(), Map.of()), List.of(), Origin.NOWHERE));
         }
         return new Measurement(task,
                 Map.of(task, values(answers, score), Metric.COST, values(answers, each -> each.score(Arena.COST))),

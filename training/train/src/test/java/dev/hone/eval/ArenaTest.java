@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.reward.Score;
+import dev.hone.text.template.ReplyFormat;
 import org.junit.jupiter.api.Test;
 
 class ArenaTest {
     private static Answer answer(double reward, double cost) {
-        return new Answer("?", "!", false, Score.of(reward), Map.of("cost", Score.of(cost)));
+        return new Answer("?", "!", false, Score.of(reward), Map.of("cost", Score.of(cost)),
+                ReplyFormat.DEFAULT.read("!").answer());
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
+import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WarningLog;
@@ -135,8 +136,8 @@ class EvaluationTest {
         Question question = new Question(new PromptRow(0, Sample.dialogue(Message.user("Capital?")), new int[1]),
                 "Capital?", List.of("Paris"), Map.of());
         List<Answer> answers = Stream.of("It is Paris.", "Parisian")
-                .map(text -> new Answer("Capital?", text, false, Score.of(0),
-                        Map.of("exact_match", Score.of(0))))
+                .map(text -> new Answer("Capital?", text, false, Score.of(0), Map.of("exact_match", Score.of(0)),
+                        ReplyFormat.DEFAULT.read(text).answer()))
                 .toList();
         assertThat(
                 ScoreFindings.of(List.of(question, question), answers, Collections.nCopies(2, Optional.empty()), false))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.TrainingRecord;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
@@ -14,7 +15,6 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.file.JsonText;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.AnswerRange;
@@ -137,7 +137,7 @@ class PlantedRunsTest {
     private static void expect(RunSummary run, Outcome outcome, String... findings) {
         assertThat(run.verdict().verdict()).as("%s", run.verdict().lines()).isEqualTo(outcome);
         assertThat(run.verdict().findings()).as("%s", run.verdict().lines()).containsExactlyInAnyOrder(findings);
-        assertThat(RunVerdict.read(RunFiles.folderOf(run.report()))).contains(run.verdict());
+        assertThat(RunVerdict.read(AtomicFiles.folderOf(run.report()))).contains(run.verdict());
         assertThat(run.model()).isNotEmptyDirectory();
     }
 
@@ -188,7 +188,7 @@ class PlantedRunsTest {
         String idle = "--learning_rate 1e-9 --max_steps 1 ";
         RunSummary chained = run("sft", rows, idle + "--model " + learned + " --verdict_first_model " + base);
         expect(chained, Outcome.SAME);
-        assertThat(RunVerdict.readOfBaseline(RunFiles.folderOf(chained.report())).orElseThrow().headline())
+        assertThat(RunVerdict.readOfBaseline(AtomicFiles.folderOf(chained.report())).orElseThrow().headline())
                 .startsWith("Better").contains("(first model)");
 
         RunSummary ahead = run("sft", rows, idle + "--model " + learned + " --verdict_baseline " + base);

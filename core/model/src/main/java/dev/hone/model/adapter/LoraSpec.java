@@ -24,11 +24,6 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
         }
     }
 
-    public LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dora, Start start,
-            List<String> modulesToSave) {
-        this(targets, ranks, dropout, dora, start, modulesToSave, Tokens.NONE);
-    }
-
     /**
      * Tokens whose rows are trained with the adapter, such as new tokens.
      *
@@ -59,7 +54,7 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
     /** A LoRA adapter with default options on modules given by the end of their names. */
     public static LoraSpec of(int r, double alpha, List<String> modules) {
         return new LoraSpec(new Targets(new Names(modules), new Names(List.of()), List.of()), Ranks.of(r, alpha), 0,
-                false, new KaimingUniform(), List.of());
+                false, new KaimingUniform(), List.of(), Tokens.NONE);
     }
 
     /** A LoRA adapter with default options on every projection except the model's head. */

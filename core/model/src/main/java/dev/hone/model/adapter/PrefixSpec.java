@@ -19,6 +19,4 @@ public record PrefixSpec(int virtualTokens, OptionalInt projection, List<String>
             throw new ModelException("encoder_hidden_size is " + projection.getAsInt() + ", expected at least 1");
         }
     }
-
-    public PrefixSpec(int virtualTokens, OptionalInt projection) { this(virtualTokens, projection, List.of()); }
 }

@@ -10,8 +10,6 @@ public record PromptSpec(int virtualTokens, Start start, List<String> modulesToS
         modulesToSave = List.copyOf(modulesToSave);
     }
 
-    public PromptSpec(int virtualTokens, Start start) { this(virtualTokens, start, List.of()); }
-
     static void requireSome(int virtualTokens) {
         if (virtualTokens < 1) {
             throw new ModelException("num_virtual_tokens is " + virtualTokens + ", expected at least 1");

@@ -8,6 +8,4 @@ import module java.base;
  */
 public record StateSpec(List<String> modulesToSave) implements AdapterSpec {
     public StateSpec { modulesToSave = List.copyOf(modulesToSave); }
-
-    public StateSpec() { this(List.of()); }
 }

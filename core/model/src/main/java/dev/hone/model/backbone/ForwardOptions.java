@@ -43,12 +43,7 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
     }
 
     public ForwardOptions(EmbeddingChange embedded, int checkpointedLayers) {
-        this(embedded, checkpointedLayers, ActivationMemory.RESIDENT, false, parameters -> {});
-    }
-
-    public ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,
-            boolean recomputedInner, Consumer<List<Parameter>> complete) {
-        this(embedded, checkpointedLayers, memory, recomputedInner, complete, true, Optional.empty());
+        this(embedded, checkpointedLayers, ActivationMemory.RESIDENT, false, parameters -> {}, true, Optional.empty());
     }
 
     public ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,

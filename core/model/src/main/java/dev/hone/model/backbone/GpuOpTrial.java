@@ -9,6 +9,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.kernel.AdamPart;
 import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.AttentionShape;
@@ -52,7 +53,7 @@ record GpuOpTrial(Device device, DType dtype, Map<String, float[]> results) {
             put("sampler's log-prob at temperature " + temperature, drawn.narrow(1, 1, 2));
         }
         FusedCrossEntropy read = new FusedCrossEntropy(logits,
-                Tensors.indices(new int[]{0, 2500, VOCABULARY - 1}, device));
+                Tensors.indices(new int[]{0, 2500, VOCABULARY - 1}, device), TokenStatistic.ALL);
         put("cross-entropy", Tensors.cat(read.readings().all(), 0));
         Tensor by = values(3, 3).to(DType.FLOAT32);
         put("gradient of the logits", read.gradient(by.select(0, 0), by.select(0, 1), Optional.of(by.select(0, 2))));

@@ -135,10 +135,6 @@ public final class TokenHead {
             Set<TokenStatistic> statistics) {
         static final Reading PLAIN = new Reading(1, false);
 
-        public Reading(double temperature, boolean entropy, Optional<FusedCrossEntropy.Support> support) {
-            this(temperature, entropy, support, TokenStatistic.ALL);
-        }
-
         /** The same options with fewer statistics. A differentiable entropy is always computed. */
         public Reading only(Set<TokenStatistic> wanted) {
             Set<TokenStatistic> all = new HashSet<>(wanted);
@@ -146,7 +142,9 @@ public final class TokenHead {
             return new Reading(temperature, entropy, support, all);
         }
 
-        public Reading(double temperature, boolean entropy) { this(temperature, entropy, Optional.empty()); }
+        public Reading(double temperature, boolean entropy) {
+            this(temperature, entropy, Optional.empty(), TokenStatistic.ALL);
+        }
     }
 
     /**

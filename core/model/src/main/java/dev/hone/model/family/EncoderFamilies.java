@@ -45,7 +45,9 @@ final class EncoderFamilies {
 
     private static HeadPlan head(String dense, Activation activation, boolean dropoutBefore, double dropout,
             String output) {
-        return new HeadPlan(Optional.of(new HeadPlan.Dense(dense, activation, dropoutBefore, 1)), output, true,
+        return new HeadPlan(
+                Optional.of(new HeadPlan.Dense(dense, activation, dropoutBefore, 1, true, Optional.empty())), output,
+                true,
                 dropout);
     }
 

@@ -20,11 +20,12 @@ public record HeadPlan(Optional<Dense> dense, String output, boolean bias, doubl
 
     /** As {@link #VALUE}, with trlX's two layers: D → 2·D → outputs. */
     public static final HeadPlan DEEP_VALUE = new HeadPlan(
-            Optional.of(new Dense("value_head.0", Activation.RELU, false, 2)), "value_head.2", true, 0);
+            Optional.of(new Dense("value_head.0", Activation.RELU, false, 2, true, Optional.empty())), "value_head.2",
+            true, 0);
 
     /** The V head of ILQL, in trlX's format. */
     public static final HeadPlan STATE_VALUE = new HeadPlan(
-            Optional.of(new Dense("v_head.0", Activation.RELU, false, 2)), "v_head.2", true, 0);
+            Optional.of(new Dense("v_head.0", Activation.RELU, false, 2, true, Optional.empty())), "v_head.2", true, 0);
 
     /**
      * The projection before the output projection.
@@ -35,11 +36,7 @@ public record HeadPlan(Optional<Dense> dense, String output, boolean bias, doubl
      * @param norm follows the activation
      */
     public record Dense(String name, Activation activation, boolean dropoutBefore, int widening, boolean bias,
-            Optional<Norm> norm) {
-        public Dense(String name, Activation activation, boolean dropoutBefore, int widening) {
-            this(name, activation, dropoutBefore, widening, true, Optional.empty());
-        }
-    }
+            Optional<Norm> norm) {}
 
     /** A layer norm in a head, with the prefix of its tensors. */
     public record Norm(String name, ModelSpec.Norm form) {}

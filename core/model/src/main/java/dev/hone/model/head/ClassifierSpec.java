@@ -28,7 +28,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         double threshold,
         Optional<Promise> promise, double slope, String prefix) {
     /** For a model with one label for each text, or without classes. */
-    public static final ClassifierSpec NONE = new ClassifierSpec(false, new ClassColumns("", ""), "", 0, 0,
+    public static final ClassifierSpec NONE = new ClassifierSpec(false, new ClassColumns("", "", "", false), "", 0, 0,
             Optional.empty(), 0, "");
     /** A threshold that no confidence reaches. */
     public static final double DECLINES_ALL = 2;

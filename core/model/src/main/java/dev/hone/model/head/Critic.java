@@ -23,14 +23,9 @@ import dev.hone.tensor.autograd.Tape;
  */
 public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
         Optional<Decoder> branch, double dropout) implements AutoCloseable {
-    /** A critic without dropout in its head. */
-    public Critic(String role, ScalarHead head, Optional<RewardModel> model, Optional<Decoder> branch) {
-        this(role, head, model, branch, 0);
-    }
-
     /** A critic with a separate model, which can be initialised from a reward model. */
     public static Critic separate(String role, RewardModel model) {
-        return new Critic(role, model.head(), Optional.of(model), Optional.empty());
+        return new Critic(role, model.head(), Optional.of(model), Optional.empty(), 0);
     }
 
     /**

@@ -20,15 +20,9 @@ public record HeadOptions(int labels, Optional<Pooling> pooling, OptionalInt pad
         if (labels < 1) { throw new IllegalArgumentException("labels is " + labels + ": expected at least 1"); }
     }
 
-    /** Options without new role embeddings. */
-    public HeadOptions(int labels, Optional<Pooling> pooling, OptionalInt padToken, Optional<ScoreMeaning> meaning,
-            long seed) {
-        this(labels, pooling, padToken, meaning, seed, false);
-    }
-
     /** Options for one score per sequence. */
     public static HeadOptions reward(long seed) {
-        return new HeadOptions(1, Optional.empty(), OptionalInt.empty(), Optional.empty(), seed);
+        return new HeadOptions(1, Optional.empty(), OptionalInt.empty(), Optional.empty(), seed, false);
     }
 
     public HeadOptions withLabels(int count) {

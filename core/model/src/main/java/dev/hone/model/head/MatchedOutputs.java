@@ -1,13 +1,13 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.decision.ClassSpelling;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
-import dev.hone.text.data.ClassNames;
 
 /**
  * Creates the output layer for other classes than the saved ones. A class that both have keeps its row. The class
@@ -35,10 +35,10 @@ record MatchedOutputs(CheckpointSource source, String module, List<String> saved
     }
 
     private void copyRows(Tensor from, Tensor to) {
-        List<String> keys = saved.stream().map(name -> ClassNames.key(name.replaceFirst("^LABEL_(?=\\d+$)", "")))
+        List<String> keys = saved.stream().map(name -> ClassSpelling.key(name.replaceFirst("^LABEL_(?=\\d+$)", "")))
                 .toList();
         for (int k = 0; k < classes.size(); k++) {
-            int row = keys.indexOf(ClassNames.key(classes.get(k)));
+            int row = keys.indexOf(ClassSpelling.key(classes.get(k)));
             try (Scope scope = Scope.open()) {
                 if (row >= 0) { to.narrow(0, k, 1).copyFrom(from.narrow(0, row, 1)); }
             }

@@ -12,15 +12,11 @@ import module java.base;
  */
 public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width, List<String> classes) {
     /** One score, or an independent score for each label. */
-    public static final ScoreMeaning LABELS = new ScoreMeaning(Kind.LABELS, "", 0, 1);
+    public static final ScoreMeaning LABELS = new ScoreMeaning(Kind.LABELS, "", 0, 1, List.of());
     /** Label k is the logit of the score k. */
     public static final ScoreMeaning BINS = bins(0, 1);
 
     public ScoreMeaning { classes = List.copyOf(classes); }
-
-    public ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width) {
-        this(kind, stepSeparator, lowest, width, List.of());
-    }
 
     /** Label k is the logit of the class with the k-th name. */
     public static ScoreMeaning classes(List<String> names) {
@@ -33,11 +29,13 @@ public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, doubl
     }
 
     /** Two logits at the last token of each step: wrong and correct. */
-    public static ScoreMeaning steps(String separator) { return new ScoreMeaning(Kind.STEPS, separator, 0, 1); }
+    public static ScoreMeaning steps(String separator) {
+        return new ScoreMeaning(Kind.STEPS, separator, 0, 1, List.of());
+    }
 
     /** Label k is the logit of the score lowest + k·width. */
     public static ScoreMeaning bins(double lowest, double width) {
-        return new ScoreMeaning(Kind.BINS, "", lowest, width);
+        return new ScoreMeaning(Kind.BINS, "", lowest, width, List.of());
     }
 
     /** A single score for comparing answers: the expected score of bins, else the first label's score. */

@@ -188,9 +188,6 @@ public final class Models {
      * @param quantisation with which it was opened
      */
     public record Resident(Decoder model, Path weights, Quantisation quantisation) {
-        /** For a model that was opened without quantisation. */
-        public Resident(Decoder model, Path weights) { this(model, weights, Quantisation.NONE); }
-
         /** Whether the folder holds an adapter on these weights, and the weights are frozen. */
         public boolean carries(Path folder) {
             return model.adapter().isPresent() && sharesBase(folder, weights, quantisation);

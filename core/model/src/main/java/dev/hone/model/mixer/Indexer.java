@@ -45,7 +45,8 @@ public record Indexer(LayerSpec.Indexer spec, Linear projection, NormLayer query
                 .mean(1, false);
         Tensor firsts = Tensors.range(0, blocks * spec.block(), spec.block(), keys.device());
         return rotated(keyNorm.apply(Tape.inference(), means.to(keys.dtype())).unsqueeze(1),
-                new Rotation(angles.cosines().indexSelect(0, firsts), angles.sines().indexSelect(0, firsts))).squeeze(1)
+                new Rotation(angles.cosines().indexSelect(0, firsts), angles.sines().indexSelect(0, firsts), false))
+                .squeeze(1)
                 .to(DType.FLOAT32);
     }
 

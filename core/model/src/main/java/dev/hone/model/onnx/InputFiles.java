@@ -48,8 +48,9 @@ public final class InputFiles {
                 .filter(_ -> model.input().format() == ScorerInput.Format.TEMPLATE && !classifies(model));
         this.encoder = model.encoder(tokenizer, this.template, EncodeOptions.of(PROBE_WINDOW));
         this.layout = Stream.concat(Stream.of(Frame.NONE), this.template.stream().flatMap(this::frames))
-                .flatMap(frame -> marks().map(marks -> new RowLayout(marks, frame, model.input().prefix(),
-                        model.classifier().separator(), model.input().lowerCase(), PROBE_WINDOW, classifies(model))))
+                .flatMap(frame -> marks().map(
+                        marks -> new RowLayout(marks, frame, model.input().prefix(), model.classifier().separator(),
+                                model.input().lowerCase(), PROBE_WINDOW, classifies(model), ReasoningFilter.NONE)))
                 .filter(this::givesTheTokens).findFirst()
                 .orElseThrow(() -> GraphModules.unsupported("this model's input (chat template or scorer_input)"));
         int[] ids = layout.row("a", "b", tokenizer::encode).ids();

@@ -11,7 +11,6 @@ import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
-import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.ModelFolder;
@@ -82,7 +81,8 @@ class AdapterTest {
     }
 
     static LoraSpec saving(LoraSpec of, List<String> modules) {
-        return new LoraSpec(of.targets(), of.ranks(), of.dropout(), of.dora(), of.start(), modules);
+        return new LoraSpec(of.targets(), of.ranks(), of.dropout(), of.dora(), of.start(), modules,
+                LoraSpec.Tokens.NONE);
     }
 
     /** What a loss becomes when a tensor of the adapter moves, against the gradient. */

@@ -49,7 +49,7 @@ class StateTuningTest {
 
     /** Adds an adapter whose states are not zero. The model closes it. */
     private static List<Parameter> states(Decoder model) {
-        List<Parameter> states = Adapter.fresh(model, new StateSpec(), "base", 0).parameters();
+        List<Parameter> states = Adapter.fresh(model, new StateSpec(List.of()), "base", 0).parameters();
         states.forEach(state -> state.value().copyFrom(waves(state.value(), 0.3)));
         return states;
     }
@@ -95,7 +95,7 @@ class StateTuningTest {
                 Decoder model = open("rwkv7", DType.FLOAT32);
                 Decoder other = open("rwkv7", DType.FLOAT32)) {
             double base = loss(model, PLAIN);
-            try (Adapter _ = Adapter.fresh(model, new StateSpec(), "base", 0)) {
+            try (Adapter _ = Adapter.fresh(model, new StateSpec(List.of()), "base", 0)) {
                 assertThat(loss(model, PLAIN)).isEqualTo(base);
             }
             states(model);
@@ -116,7 +116,7 @@ class StateTuningTest {
     @ValueSource(strings = {"llama", "rwkv"})
     void modelsWithoutMatrixStatesAreRefused(String family) {
         try (Decoder model = open(family, DType.FLOAT32)) {
-            assertThatThrownBy(() -> Adapter.fresh(model, new StateSpec(), "base", 0))
+            assertThatThrownBy(() -> Adapter.fresh(model, new StateSpec(List.of()), "base", 0))
                     .isInstanceOf(ModelException.class)
                     .hasMessageContainingAll("RWKV 5, 6 and 7", "lora");
         }

@@ -52,8 +52,9 @@ class VirtualTokensTest {
     }
 
     private static List<AdapterSpec> specs() {
-        return List.of(new PromptSpec(3, new PromptSpec.Random()), new PrefixSpec(5, OptionalInt.empty()),
-                new PrefixSpec(2, OptionalInt.of(7)));
+        return List.of(new PromptSpec(3, new PromptSpec.Random(), List.of()),
+                new PrefixSpec(5, OptionalInt.empty(), List.of()),
+                new PrefixSpec(2, OptionalInt.of(7), List.of()));
     }
 
     /** Those that a model can have. */
@@ -93,8 +94,8 @@ class VirtualTokensTest {
         Packed packed = Packer.join(List.of(PrefixSharingTest.family(60, 270, 5, 31),
                 PrefixSharingTest.alone(60, 70), PrefixSharingTest.family(60, 20, 26, 1, 60),
                 PrefixSharingTest.family(60, 1, 30, 2)));
-        for (AdapterSpec spec : List.of(new PromptSpec(37, new PromptSpec.Random()),
-                new PrefixSpec(37, OptionalInt.empty()), new PrefixSpec(32, OptionalInt.of(7)))) {
+        for (AdapterSpec spec : List.of(new PromptSpec(37, new PromptSpec.Random(), List.of()),
+                new PrefixSpec(37, OptionalInt.empty(), List.of()), new PrefixSpec(32, OptionalInt.of(7), List.of()))) {
             try (Decoder model = PrefixSharingTest.model(config, DType.FLOAT32);
                     Adapter adapter = shaken(model, spec);
                     Scope scope = Scope.open()) {
@@ -292,7 +293,8 @@ class VirtualTokensTest {
         for (int count : new int[]{ids.length - 1, 2 * ids.length + 1}) {
             try (Decoder model = PrefixSharingTest.model(config, DType.FLOAT32);
                     Adapter adapter = Adapter.fresh(model,
-                            new PromptSpec(count, new PromptSpec.Text("be kind", tokenizer.toString())), "base", 1);
+                            new PromptSpec(count, new PromptSpec.Text("be kind", tokenizer.toString()), List.of()),
+                            "base", 1);
                     Scope scope = Scope.open()) {
                 Tensor rows = adapter.parameters().getFirst().value();
                 for (int i = 0; i < count; i++) {
@@ -309,7 +311,7 @@ class VirtualTokensTest {
 
     @Test
     void aSampledVocabularyGivesRowsOfTheEmbedding() {
-        PromptSpec spec = new PromptSpec(30, new PromptSpec.SampledVocabulary());
+        PromptSpec spec = new PromptSpec(30, new PromptSpec.SampledVocabulary(), List.of());
         try (Decoder model = PrefixSharingTest.model(PrefixSharingTest.configurations().getFirst(), DType.FLOAT32);
                 Adapter one = Adapter.fresh(model, spec, "base", 1);
                 Adapter same = Adapter.fresh(model, spec, "base", 1);
@@ -332,10 +334,12 @@ class VirtualTokensTest {
 
     @Test
     void whatCannotBe() {
-        assertThatThrownBy(() -> new PromptSpec(0, new PromptSpec.Random())).isInstanceOf(ModelException.class)
+        assertThatThrownBy(() -> new PromptSpec(0, new PromptSpec.Random(), List.of()))
+                .isInstanceOf(ModelException.class)
                 .hasMessageContaining("num_virtual_tokens is 0");
-        assertThatThrownBy(() -> new PrefixSpec(-1, OptionalInt.empty())).hasMessageContaining("at least 1");
-        assertThatThrownBy(() -> new PrefixSpec(2, OptionalInt.of(0))).hasMessageContaining("encoder_hidden_size is 0");
+        assertThatThrownBy(() -> new PrefixSpec(-1, OptionalInt.empty(), List.of())).hasMessageContaining("at least 1");
+        assertThatThrownBy(() -> new PrefixSpec(2, OptionalInt.of(0), List.of()))
+                .hasMessageContaining("encoder_hidden_size is 0");
         try (Model bert = AdapterTest.open(Golden.path("models", "bert_seqcls"), DType.FLOAT32)) {
             for (AdapterSpec spec : specs()) {
                 assertThatThrownBy(() -> Adapter.fresh(bert, spec, "base", 1)).isInstanceOf(ModelException.class)
@@ -348,10 +352,10 @@ class VirtualTokensTest {
                     .isInstanceOf(ModelException.class).hasMessageContainingAll("recurrent", "keys", "prompt_tuning");
         }
         try (Decoder model = PrefixSharingTest.model(PrefixSharingTest.configurations().getFirst(), DType.FLOAT32)) {
-            PromptSpec text = new PromptSpec(2, new PromptSpec.Text("be kind", temporary.toString()));
+            PromptSpec text = new PromptSpec(2, new PromptSpec.Text("be kind", temporary.toString()), List.of());
             assertThatThrownBy(() -> Adapter.fresh(model, text, "base", 1)).hasMessageContaining("tokenizer");
             Path large = Golden.path("tokenizers", "gpt2_bytelevel");
-            PromptSpec foreign = new PromptSpec(2, new PromptSpec.Text("zebra kindness", large.toString()));
+            PromptSpec foreign = new PromptSpec(2, new PromptSpec.Text("zebra kindness", large.toString()), List.of());
             assertThatThrownBy(() -> Adapter.fresh(model, foreign, "base", 1)).isInstanceOf(ModelException.class)
                     .hasMessageContaining("0 to 59");
         }

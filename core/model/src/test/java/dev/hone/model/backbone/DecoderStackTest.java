@@ -81,7 +81,7 @@ class DecoderStackTest {
     void layersWithOnlyAttentionLearnAPrefix(String name) {
         try (Decoder model = Decoder.load(Golden.path("mixed_models", name), DType.FLOAT64, Device.CPU);
                 Scope scope = Scope.open()) {
-            Adapter.fresh(model, new PrefixSpec(3, OptionalInt.empty()), "base", 3);
+            Adapter.fresh(model, new PrefixSpec(3, OptionalInt.empty(), List.of()), "base", 3);
             Tape tape = Tape.gradients();
             Tensor hidden = model.hidden(tape, rows(model));
             try (DecodeCache cache = model.cache(1, 8)) {

@@ -33,7 +33,8 @@ class ForwardOptionsTest {
     }
 
     private static ForwardOptions options(int checkpointed, boolean inner, Consumer<List<Parameter>> complete) {
-        return new ForwardOptions((tape, x, rows) -> x, checkpointed, ActivationMemory.RESIDENT, inner, complete);
+        return new ForwardOptions((tape, x, rows) -> x, checkpointed, ActivationMemory.RESIDENT, inner, complete, true,
+                Optional.empty());
     }
 
     private static Map<String, float[]> gradients(Decoder model, ForwardOptions options) {

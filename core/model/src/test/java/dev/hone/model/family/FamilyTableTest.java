@@ -58,7 +58,7 @@ class FamilyTableTest {
             Path model = Golden.path("models", family.replace("xlm-", "") + "_seqcls");
             JsonNode labels = HubConfig.read(model).json().path("id2label");
             HeadOptions head = new HeadOptions(labels.isEmpty() ? 2 : labels.size(), Optional.empty(),
-                    OptionalInt.empty(), Optional.empty(), 1);
+                    OptionalInt.empty(), Optional.empty(), 1, false);
             families.add(features(family, codes -> RewardModel.start(model, head, DType.FLOAT32, Device.CPU, codes)));
         }
         String table = """

@@ -28,7 +28,7 @@ class MeanLayerTest {
 
     private static RewardModel start(Path model, String... classes) {
         return RewardModel.start(model, new HeadOptions(classes.length, Optional.of(Pooling.MEAN), OptionalInt.empty(),
-                Optional.of(ScoreMeaning.classes(List.of(classes))), 1), DType.FLOAT32, Device.CPU);
+                Optional.of(ScoreMeaning.classes(List.of(classes))), 1, false), DType.FLOAT32, Device.CPU);
     }
 
     private static double[] scores(RewardModel model) {

@@ -282,7 +282,7 @@ public class PrefixSharingTest {
     @EnumSource(Pooling.class)
     void whatIsNotExactIsRefused(Pooling pooling) {
         Packed packed = family(60, 30, 5, 12);
-        HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.empty(), Optional.empty(), 5);
+        HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.empty(), Optional.empty(), 5, false);
         try (RewardModel model = RewardModel.random(HubConfig.parse(PLAIN), options, DType.FLOAT32, TestDevice.HERE);
                 Scope scope = Scope.open()) {
             assertThat(model.sharesPrefixes(false)).isEqualTo(pooling == Pooling.LAST);

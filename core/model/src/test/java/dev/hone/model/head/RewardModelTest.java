@@ -62,11 +62,11 @@ class RewardModelTest {
     }
 
     private static HeadOptions pooled(int labels, Pooling pooling) {
-        return new HeadOptions(labels, Optional.of(pooling), OptionalInt.empty(), Optional.empty(), 5);
+        return new HeadOptions(labels, Optional.of(pooling), OptionalInt.empty(), Optional.empty(), 5, false);
     }
 
     private static HeadOptions padded(int token) {
-        return new HeadOptions(1, Optional.empty(), OptionalInt.of(token), Optional.empty(), 1);
+        return new HeadOptions(1, Optional.empty(), OptionalInt.of(token), Optional.empty(), 1, false);
     }
 
     private static TokenBatch packed(List<Encoded> rows) {
@@ -208,7 +208,7 @@ class RewardModelTest {
     @EnumSource(Pooling.class)
     void fromACausalModelWithAFreshHeadAndBack(Pooling pooling) {
         Path causal = Golden.path("models", "llama");
-        HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.of(3), Optional.empty(), 11);
+        HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.of(3), Optional.empty(), 11, false);
         try (RewardModel model = RewardModel.start(causal, options, DType.FLOAT32, Device.CPU);
                 RewardModel twin = RewardModel.start(causal, options, DType.FLOAT32, Device.CPU)) {
             assertThat(model.fresh()).containsExactly("score.weight");

@@ -45,8 +45,9 @@ class SentenceModulesTest {
     private static RewardModel start(Path folder) { return start(folder, Pooling.ofFrozen(HubConfig.read(folder))); }
 
     private static RewardModel start(Path folder, Optional<Pooling> pooling) {
-        return RewardModel.start(folder, new HeadOptions(1, pooling, Tokenizer.load(folder).vocabulary().pad(),
-                Optional.empty(), 1), DType.FLOAT32, Device.CPU);
+        return RewardModel.start(folder,
+                new HeadOptions(1, pooling, Tokenizer.load(folder).vocabulary().pad(), Optional.empty(), 1, false),
+                DType.FLOAT32, Device.CPU);
     }
 
     @Tag("golden")

@@ -60,7 +60,8 @@ class QuantisedAdapterTest {
     }
 
     private static LoraSpec saving(LoraSpec of, List<String> modules) {
-        return new LoraSpec(of.targets(), of.ranks(), of.dropout(), of.dora(), of.start(), modules);
+        return new LoraSpec(of.targets(), of.ranks(), of.dropout(), of.dora(), of.start(), modules,
+                LoraSpec.Tokens.NONE);
     }
 
     /** Modules that run as one product, to be trained whole. */

@@ -22,6 +22,7 @@ import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -63,7 +64,7 @@ public record VisionFixture(Path folder) {
                     .toList());
             Dataset rows = Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES)
                     .withImages(new ImageOptions(ImageOptions.Sources.ANY, Optional.of(folder.resolve("images")),
-                            processor().marker())));
+                            processor().marker(), List.of())));
             Files.delete(file);
             Iterator<Example> encoded = ExampleEncoder.of(tokenizer(), Optional.of(template()), EncodeOptions.of(4096))
                     .encode(rows, DataKind.PREFERENCES).examples().iterator();

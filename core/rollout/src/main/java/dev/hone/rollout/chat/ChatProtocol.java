@@ -214,7 +214,8 @@ public final class ChatProtocol {
         ChoiceTree tree = new ChoiceTree(replies, ends);
         List<ChoiceTree.Walk> walks = tree.walks();
         ReplyReader.Form form = form(ReplyFormat.DEFAULT.withoutReasoning(), ReplyOptions.DEFAULT, "", "");
-        try (Replies running = new Replies(walks.stream().map(_ -> new ReplyReader(form)).toList(), prompt.length)) {
+        try (Replies running = new Replies(walks.stream().map(_ -> new ReplyReader(form)).toList(), prompt.length,
+                Optional.empty())) {
             for (int i = 0; i < walks.size(); i++) {
                 GenerationConfig config = new GenerationConfig(walks.get(i).tokens(), 1, Sampling.GREEDY, form.stop())
                         .with(AllowedTokens.WHOLE.withConstraint(walks.get(i)));

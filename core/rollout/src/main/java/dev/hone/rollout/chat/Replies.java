@@ -44,8 +44,6 @@ public final class Replies implements AutoCloseable {
     /** The end of a reply. Reasoning and text contain the remaining characters. */
     public record Finished(int sample, String reasoning, String text, Reply reply) implements Event {}
 
-    Replies(List<ReplyReader> readers, int promptTokens) { this(readers, promptTokens, Optional.empty()); }
-
     Replies(List<ReplyReader> readers, int promptTokens, Optional<PickedEvents> picked) {
         this.picked = picked;
         this.readers = readers;

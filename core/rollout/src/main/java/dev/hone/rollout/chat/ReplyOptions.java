@@ -26,20 +26,11 @@ public record ReplyOptions(Optional<Integer> maxTokens, Optional<Double> tempera
     /** The defaults of the model. */
     public static final ReplyOptions DEFAULT = new ReplyOptions(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Set.of(), false, 0, 1,
-            ReportedLogProbs.CHOSEN, Optional.empty());
+            ReportedLogProbs.CHOSEN, Optional.empty(), Penalties.NONE, Optional.empty());
 
     public ReplyOptions {
         stop = List.copyOf(stop);
         stopTokens = Set.copyOf(stopTokens);
-    }
-
-    /** Options without penalties and without a format. */
-    public ReplyOptions(Optional<Integer> maxTokens, Optional<Double> temperature, Optional<Integer> topK,
-            Optional<Double> topP, Optional<Double> minP, Optional<Double> repetitionPenalty, Optional<Long> seed,
-            List<String> stop, Set<Integer> stopTokens, boolean ignoreEnd, int minTokens, int samples,
-            ReportedLogProbs reported, Optional<String> adapter) {
-        this(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens, ignoreEnd, minTokens,
-                samples, reported, adapter, Penalties.NONE, Optional.empty());
     }
 
     public ReplyOptions withPenalties(Penalties other) {

@@ -36,7 +36,7 @@ final class JsonGrammar {
     private static final Grammar.Reference VALUE = new Grammar.Reference();
     static final Grammar OBJECT = object(EMPTY, separated(member(STRING, VALUE), 0, ANY));
     static final Grammar ANY_VALUE = VALUE
-            .to(choice(OBJECT, list(VALUE, 0, ANY), STRING, NUMBER, BOOLEAN, NULL));
+            .to(choice(OBJECT, list(List.of(), VALUE, 0, ANY), STRING, NUMBER, BOOLEAN, NULL));
 
     private JsonGrammar() {}
 
@@ -74,8 +74,6 @@ final class JsonGrammar {
                 ? choice()
                 : sequence(item, repeat(sequence(comma(), item), Math.max(0, least - 1), most == ANY ? ANY : most - 1));
     }
-
-    static Grammar list(Grammar item, int least, int most) { return list(List.of(), item, least, most); }
 
     /** @param first grammars of the first items */
     static Grammar list(List<Grammar> first, Grammar item, int least, int most) {

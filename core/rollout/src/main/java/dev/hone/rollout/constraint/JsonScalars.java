@@ -55,17 +55,18 @@ final class JsonScalars {
 
     private static Optional<ObjectNode> definition(String className) {
         return Optional.ofNullable(switch (className) {
-            case "java.lang.String", "[C" -> kind("string");
+            case "java.lang.String", "[C" -> JsonType.ofKind("string");
             case "char" -> pattern("[\\x20-\\ud7ff]");
-            case "boolean" -> kind("boolean");
+            case "boolean" -> JsonType.ofKind("boolean");
             case "byte" -> integer(Byte.MAX_VALUE);
             case "short" -> integer(Short.MAX_VALUE);
             case "int" -> integer(Integer.MAX_VALUE);
-            case "long", "java.math.BigInteger" -> kind("integer"); // the grammar allows the range of long
-            case "float", "double", "java.math.BigDecimal" -> kind("number");
-            case "[B" -> kind("string").put("format", "base64");
-            case "java.util.UUID" -> kind("string").put("format", "uuid");
-            case "java.net.URI" -> kind("string").put("pattern", StringFormats.pattern("uri-reference").orElseThrow());
+            case "long", "java.math.BigInteger" -> JsonType.ofKind("integer"); // the grammar allows the range of long
+            case "float", "double", "java.math.BigDecimal" -> JsonType.ofKind("number");
+            case "[B" -> JsonType.ofKind("string").put("format", "base64");
+            case "java.util.UUID" -> JsonType.ofKind("string").put("format", "uuid");
+            case "java.net.URI" ->
+                JsonType.ofKind("string").put("pattern", StringFormats.pattern("uri-reference").orElseThrow());
             case "java.util.Locale" -> pattern("[a-z]{2,3}([_-][A-Z][a-z]{3})?([_-]([A-Z]{2}|\\d{3}))?");
             case "java.util.Currency" ->
                 pattern(Currency.getAvailableCurrencies().stream().map(Currency::getCurrencyCode)
@@ -76,7 +77,7 @@ final class JsonScalars {
 
     private static Optional<JsonType> time(String className, String name) {
         return Optional.ofNullable(switch (className) {
-            case "java.time.LocalDate" -> new JsonType.Scalar(name, kind("string").put("format", "date"));
+            case "java.time.LocalDate" -> new JsonType.Scalar(name, JsonType.ofKind("string").put("format", "date"));
             case "java.time.LocalTime" -> text(name, TIME, LocalTime::parse);
             case "java.time.LocalDateTime" -> text(name, DATE + "T" + TIME, LocalDateTime::parse);
             case "java.time.Instant" -> text(name, DATE + "T" + TIME + "Z", JsonScalars::instant);
@@ -98,7 +99,7 @@ final class JsonScalars {
 
     /** @param pattern returns the pattern for the alternatives of some time zones */
     private static JsonType zoned(String name, UnaryOperator<String> pattern, Function<String, ?> parser) {
-        ObjectNode schema = kind("string");
+        ObjectNode schema = JsonType.ofKind("string");
         schema.putArray("anyOf")
                 .addAll(ZoneId.getAvailableZoneIds().stream().sorted().map(zone -> zone.replace("+", "\\+"))
                         .gather(Gatherers.windowFixed(ZONES))
@@ -155,11 +156,11 @@ final class JsonScalars {
         return new JsonType.Scalar(name, pattern(pattern), text -> parser.apply(text).toString());
     }
 
-    private static ObjectNode kind(String kind) { return JsonType.ofKind(kind); }
-
     private static ObjectNode integer(int most) {
-        return kind("integer").put("minimum", -most - 1).put("maximum", most);
+        return JsonType.ofKind("integer").put("minimum", -most - 1).put("maximum", most);
     }
 
-    private static ObjectNode pattern(String pattern) { return kind("string").put("pattern", "^" + pattern + "$"); }
+    private static ObjectNode pattern(String pattern) {
+        return JsonType.ofKind("string").put("pattern", "^" + pattern + "$");
+    }
 }

@@ -58,7 +58,7 @@ class DeviceSamplerTest {
     private static void compare(Sampling sampling, float[][] scores, List<Question> questions) {
         Sampler host = new Sampler(sampling, true);
         List<Choice> found = choose(new DeviceSampler(sampling, true), scores, questions);
-        assertThat(choose(new DeviceSampler(sampling), scores, questions)).extracting(Choice::support)
+        assertThat(choose(new DeviceSampler(sampling, false), scores, questions)).extracting(Choice::support)
                 .containsOnly(TokenSet.ALL);
         for (int row = 0; row < scores.length; row++) {
             Choice expected = host.choose(scores[row], questions.get(row));
@@ -105,7 +105,7 @@ class DeviceSamplerTest {
                     .biased(scores, new LogitsProcessor.Written(0, 0, new int[0], written, Optional.empty())),
                     question);
             try (Scope scope = Scope.open()) {
-                Choice found = new DeviceSampler(sampling).tryChoose(Tensors.of(scores, 1, scores.length),
+                Choice found = new DeviceSampler(sampling, false).tryChoose(Tensors.of(scores, 1, scores.length),
                         List.of(question), List.of(penalties.offsets(written))).getFirst().orElseThrow();
                 assertThat(found.token()).isEqualTo(expected.token());
                 assertThat(found.logProb()).isCloseTo(expected.logProb(), within(1e-5f));
@@ -118,7 +118,8 @@ class DeviceSamplerTest {
     void narrowScoresAreReadAsTheyAre() {
         try (Scope scope = Scope.open()) {
             Tensor scores = Tensors.of(new float[]{1, 5, 2, 7, 0, 7}, 2, 3).to(DType.BFLOAT16);
-            assertThat(new DeviceSampler(Sampling.GREEDY).choose(scores, Collections.nCopies(2, SamplerTest.free(0))))
+            assertThat(new DeviceSampler(Sampling.GREEDY, false).choose(scores,
+                    Collections.nCopies(2, SamplerTest.free(0))))
                     .extracting(Choice::token).containsExactly(1, 0);
         }
     }

@@ -28,10 +28,8 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
     public record Scores(double factor, double cap, List<Double> slopes, boolean sinks) {
         public Scores { slopes = List.copyOf(slopes); }
 
-        public Scores(double factor, double cap, List<Double> slopes) { this(factor, cap, slopes, false); }
-
         /** Returns scores with the factor 1/√K, without cap and slopes. */
-        public static Scores of(int size) { return new Scores(1 / Math.sqrt(size), 0, List.of()); }
+        public static Scores of(int size) { return new Scores(1 / Math.sqrt(size), 0, List.of(), false); }
 
         /** Returns whether scores are only a multiple of the products. */
         boolean linear() { return cap == 0 && slopes.isEmpty() && !sinks; }
@@ -42,12 +40,8 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
         Tensor capped(Tensor scores) { return cap == 0 ? scores : scores.mul(1 / cap).tanh().mul(cap); }
     }
 
-    public AttentionShape(int heads, int keyHeads, int size, List<Integer> windows, boolean interleaved) {
-        this(heads, keyHeads, size, windows, interleaved, Scores.of(size));
-    }
-
     public AttentionShape(int heads, int keyHeads, int size, List<Integer> windows) {
-        this(heads, keyHeads, size, windows, false);
+        this(heads, keyHeads, size, windows, false, Scores.of(size));
     }
 
     /**

@@ -105,10 +105,8 @@ public final class FusedCrossEntropy {
      *
      * @param scores logits [R, V]; {@link #gradient} overwrites them
      * @param targets [R] int64
+     * @param wanted the optional statistics that the caller reads; the others may be NaN
      */
-    public FusedCrossEntropy(Tensor scores, Tensor targets) { this(scores, targets, TokenStatistic.ALL); }
-
-    /** @param wanted the optional statistics that the caller reads; the others may be NaN */
     public FusedCrossEntropy(Tensor scores, Tensor targets, Set<TokenStatistic> wanted) {
         this(scores, targets, wanted, Optional.empty());
     }
@@ -129,11 +127,6 @@ public final class FusedCrossEntropy {
      * @param scores logits [R, V]; may be overwritten
      * @param targets [R] int64
      */
-    public static FusedCrossEntropy within(Tensor scores, Tensor targets, Support support) {
-        return within(scores, targets, support, TokenStatistic.ALL);
-    }
-
-    /** As {@link #within(Tensor, Tensor, Support)}, with only some of the optional statistics. */
     public static FusedCrossEntropy within(Tensor scores, Tensor targets, Support support, Set<TokenStatistic> wanted) {
         Tensor whole = new FusedCrossEntropy(scores, targets, Set.of()).readings().logProbs();
         Tensor restricted = Kernels.of(scores.device()).restricted(scores, support, OUTSIDE);

@@ -7,7 +7,6 @@ import dev.hone.tensor.FastPath;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.fused.FusedOps;
 import dev.hone.tensor.quantised.Nf4Matrix;
@@ -167,18 +166,13 @@ public interface Kernels {
     KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype);
 
     /**
-     * Creates the attention of a decoding step, with one new token for each of some cache rows. Call
-     * {@link KvCache#advance} first.
+     * Creates the attention of a decoding step, with one new token for each of some cache rows. Call {@link
+     * KvCache#advance} first.
      *
      * @param rotation rotary embedding of each of these rows
      * @param newest [B] int64, {@link DecodeCache#newest} on the device, for the whole batch
      */
     DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation, Tensor newest);
-
-    /** As {@link #decodeAttention(KvCache, int, int, Optional, Tensor)}; copies the positions to the device. */
-    default DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation) {
-        return decodeAttention(cache, first, rows, rotation, Tensors.indices(cache.newest(), cache.device()));
-    }
 
     /**
      * Computes the statistics of each row of logits for one target token.

@@ -14,8 +14,6 @@ import dev.hone.tensor.Tensors;
  *     as in most model families in Hugging Face format
  */
 public record Rotation(Tensor cosines, Tensor sines, boolean adjacent) {
-    public Rotation(Tensor cosines, Tensor sines) { this(cosines, sines, false); }
-
     /** Returns the rotation of some rows. */
     public Rotation rows(long first, long count) {
         return new Rotation(cosines.narrow(0, first, count), sines.narrow(0, first, count), adjacent);

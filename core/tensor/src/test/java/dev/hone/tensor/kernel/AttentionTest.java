@@ -30,7 +30,7 @@ class AttentionTest {
     private static Rotation rotation(int rows, AttentionShape shape, DType dtype) {
         Tensor angles = random(9, DType.FLOAT64, rows, shape.size() / (shape.interleaved() ? 4 : 2));
         Tensor cosines = angles.clamp(-1, 1);
-        return new Rotation(cosines.to(dtype), cosines.square().neg().add(1).sqrt().to(dtype));
+        return new Rotation(cosines.to(dtype), cosines.square().neg().add(1).sqrt().to(dtype), false);
     }
 
     private static void near(Tensor found, Tensor expected, double tolerance) {
@@ -55,7 +55,8 @@ class AttentionTest {
             "BFLOAT16, 2, 2, 32, true, 0, 0, 0.05"})
     void rowsAndGradientsAreThoseOfThePlainOps(DType dtype, int heads, int keyHeads, int size, boolean interleaved,
             int window, int learned, double tolerance) {
-        AttentionShape shape = new AttentionShape(heads, keyHeads, size, List.of(window), interleaved);
+        AttentionShape shape = new AttentionShape(heads, keyHeads, size, List.of(window), interleaved,
+                AttentionShape.Scores.of(size));
         try (Scope scope = Scope.open()) {
             Tensor qkv = random(1, dtype, 490, shape.width());
             Tensor by = random(2, dtype, 490, (long) heads * size);
@@ -113,7 +114,8 @@ class AttentionTest {
             for (Kernels kernels : List.of(HERE, PLAIN)) {
                 AttentionShape shape = new AttentionShape(4, 2, 16, List.of(0));
                 Attention.Plan plan = plan(shape, DType.FLOAT32, 0, Optional.empty());
-                Attention.Plan other = new Attention.Plan(new AttentionShape(4, 2, 16, List.of(0), true), plan.dtype(),
+                Attention.Plan other = new Attention.Plan(
+                        new AttentionShape(4, 2, 16, List.of(0), true, AttentionShape.Scores.of(16)), plan.dtype(),
                         plan.starts(), plan.parents(), plan.shared(), 0, true, 0, plan.rotation(), Optional.empty());
                 assertThat(kernels.attention(other).attend(interleaved.view(490, -1), call).value().toFloats())
                         .containsExactly(kernels.attention(plan).attend(qkv.view(490, -1), call).value().toFloats());
@@ -148,7 +150,8 @@ class AttentionTest {
             "FLOAT32, 2, 1, 6, false, 1e-5"})
     void aStepIsThatOfThePlainOps(DType dtype, int heads, int keyHeads, int size, boolean interleaved,
             double tolerance) {
-        AttentionShape shape = new AttentionShape(heads, keyHeads, size, List.of(70, 0), interleaved);
+        AttentionShape shape = new AttentionShape(heads, keyHeads, size, List.of(70, 0), interleaved,
+                AttentionShape.Scores.of(size));
         int[] lengths = {1, 63, 64, 65, 130};
         try (Scope scope = Scope.open();
                 KvCache one = filled(HERE, shape, dtype, lengths);
@@ -157,8 +160,10 @@ class AttentionTest {
             assertThat(batch).isGreaterThan(lengths.length);
             Tensor qkv = random(6, dtype, batch, shape.width());
             Optional<Rotation> rotation = Optional.of(rotation(batch, shape, dtype));
-            DecodeAttention found = HERE.decodeAttention(one, 0, batch, rotation);
-            DecodeAttention expected = PLAIN.decodeAttention(other, 0, batch, rotation);
+            DecodeAttention found = HERE.decodeAttention(one, 0, batch, rotation,
+                    Tensors.indices(one.newest(), one.device()));
+            DecodeAttention expected = PLAIN.decodeAttention(other, 0, batch, rotation,
+                    Tensors.indices(other.newest(), other.device()));
             for (int layer = 0; layer < 2; layer++) {
                 near(found.attend(qkv, layer).narrow(0, 0, 5), expected.attend(qkv, layer).narrow(0, 0, 5), tolerance);
                 for (int slot = 0; slot < lengths.length; slot++) {
@@ -183,8 +188,11 @@ class AttentionTest {
             try (DecodeCache.Parked first = many.park(0)) {
                 alone.resume(first, first.length());
             }
-            Tensor all = HERE.decodeAttention(many, 0, many.batch(), Optional.of(rotation)).attend(qkv, 0);
-            Tensor one = HERE.decodeAttention(alone, 0, 1, Optional.of(rotation.rows(0, 1)))
+            Tensor all = HERE.decodeAttention(many, 0, many.batch(), Optional.of(rotation),
+                    Tensors.indices(many.newest(), many.device())).attend(qkv, 0);
+            Tensor one = HERE
+                    .decodeAttention(alone, 0, 1, Optional.of(rotation.rows(0, 1)),
+                            Tensors.indices(alone.newest(), alone.device()))
                     .attend(qkv.narrow(0, 0, 1), 0);
             assertThat(one.toFloats()).containsExactly(all.narrow(0, 0, 1).toFloats());
         }
@@ -197,7 +205,8 @@ class AttentionTest {
         int threads = Engine.threads();
         try (Scope scope = Scope.open(); KvCache cache = filled(HERE, shape, dtype, new int[]{150})) {
             Tensor qkv = random(6, dtype, 1, shape.width());
-            DecodeAttention attention = HERE.decodeAttention(cache, 0, 1, Optional.of(rotation(1, shape, dtype)));
+            DecodeAttention attention = HERE.decodeAttention(cache, 0, 1, Optional.of(rotation(1, shape, dtype)),
+                    Tensors.indices(cache.newest(), cache.device()));
             Engine.threads(1);
             float[] expected = attention.attend(qkv, 0).toFloats();
             Engine.threads(2);

@@ -127,7 +127,7 @@ class CudaKernelsTest {
         withHostKernels(() -> {
             Attention.Plan plan = new Attention.Plan(new AttentionShape(4, 2, 24, List.of(0)), DType.FLOAT32,
                     new int[]{0, 5}, new int[]{-1}, new int[1], 3, true, 0,
-                    Optional.of(new Rotation(normal(5, 8), normal(40).view(5, 8))), Optional.empty());
+                    Optional.of(new Rotation(normal(5, 8), normal(40).view(5, 8), false)), Optional.empty());
             Attention.Call call = new Attention.Call(0, 0,
                     Optional.of(new KeysValues(normal(2, 3, 24), normal(2, 3, 24))), true);
             same(FAST.attention(plan).attend(normal(5, 192), call),

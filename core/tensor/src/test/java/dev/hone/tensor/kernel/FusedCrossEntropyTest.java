@@ -10,6 +10,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -66,11 +67,12 @@ class FusedCrossEntropyTest {
             targetLogProbs.mul(by.to(DType.FLOAT64)).add(entropy.mul(byEntropy.to(DType.FLOAT64))).sum().backward();
 
             FusedCrossEntropy read = FusedCrossEntropy.within(scores(width).to(dtype), targets(),
-                    FusedCrossEntropyTest::mark);
+                    FusedCrossEntropyTest::mark, TokenStatistic.ALL);
             near(read.readings().logProbs(), targetLogProbs.detach(), tolerance);
             near(read.readings().entropy(), entropy.detach(), tolerance);
             near(read.readings().wholeLogProbs().orElseThrow(),
-                    new FusedCrossEntropy(scores(width), targets()).readings().logProbs(), tolerance);
+                    new FusedCrossEntropy(scores(width), targets(), TokenStatistic.ALL).readings().logProbs(),
+                    tolerance);
             Tensor gradient = read.gradient(by, Tensors.zerosLike(by), Optional.of(byEntropy));
             near(gradient, leaf.grad(), tolerance);
             assertThat(gradient.maskedFill(outside(width).not(), 0).abs().max().item()).isZero();
@@ -94,7 +96,7 @@ class FusedCrossEntropyTest {
             assertThat(new ReferenceKernels(Device.CPU).restricted(scores, support.from(1), -9).reshape(-1).toDoubles())
                     .containsExactly(-9, 1, -9, 3, 4, 5, 6, 7, -9, -9, -9, 11);
             FusedCrossEntropy read = FusedCrossEntropy.within(Tensors.empty(DType.BFLOAT16, Device.META, 3, 4),
-                    Tensors.zeros(DType.INT64, Device.META, 3), support);
+                    Tensors.zeros(DType.INT64, Device.META, 3), support, TokenStatistic.ALL);
             assertThat(read.readings().logProbs().shape()).containsExactly(3);
         }
     }
@@ -105,8 +107,8 @@ class FusedCrossEntropyTest {
         try (Scope scope = Scope.open()) {
             for (DType dtype : new DType[]{DType.FLOAT64, DType.FLOAT32, DType.BFLOAT16}) {
                 FusedCrossEntropy within = FusedCrossEntropy.within(scores(width).to(dtype), targets(),
-                        (row, counts) -> java.util.Arrays.fill(counts, true));
-                FusedCrossEntropy plain = new FusedCrossEntropy(scores(width).to(dtype), targets());
+                        (row, counts) -> java.util.Arrays.fill(counts, true), TokenStatistic.ALL);
+                FusedCrossEntropy plain = new FusedCrossEntropy(scores(width).to(dtype), targets(), TokenStatistic.ALL);
                 near(within.readings().logProbs(), plain.readings().logProbs(), 0);
                 near(within.readings().wholeLogProbs().orElseThrow(), plain.readings().logProbs(), 0);
                 assertThat(plain.readings().wholeLogProbs()).isEmpty();
@@ -119,7 +121,7 @@ class FusedCrossEntropyTest {
         try (Scope scope = Scope.open()) {
             Tensor scores = Tensors.of(new float[]{60, 0, -60, 0, 0, 0, 0, 0}, 2, 4);
             FusedCrossEntropy read = FusedCrossEntropy.within(scores, Tensors.of(new long[]{2, 1}),
-                    (row, counts) -> counts[row == 0 ? 2 : 1] = true);
+                    (row, counts) -> counts[row == 0 ? 2 : 1] = true, TokenStatistic.ALL);
             assertThat(read.readings().logProbs().toFloats()).containsExactly(0, 0);
             assertThat(read.readings().entropy().toFloats()).containsExactly(0, 0);
             assertThat(read.readings().wholeLogProbs().orElseThrow().toFloats()).containsExactly(-120f,

@@ -32,7 +32,8 @@ class NativeAttentionTest {
         int keyHeads = random.nextInt(1, 4);
         int size = random.nextInt(2, 72);
         AttentionShape shape = new AttentionShape(keyHeads * random.nextInt(1, seed % 5 == 0 ? 20 : 4), keyHeads, size,
-                List.of(random.nextBoolean() ? 0 : random.nextInt(1, 30)), random.nextBoolean());
+                List.of(random.nextBoolean() ? 0 : random.nextInt(1, 30)), random.nextBoolean(),
+                AttentionShape.Scores.of(size));
         int[] parents = new int[random.nextInt(1, 7)];
         int[] shared = new int[parents.length];
         int[] starts = new int[parents.length + 1];

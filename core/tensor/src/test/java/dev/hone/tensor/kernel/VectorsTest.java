@@ -11,6 +11,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -52,9 +53,9 @@ class VectorsTest {
             Tensor targets = Tensors.of(wanted);
             Tensor by = random.normal(1, DType.FLOAT32, Device.CPU, 40);
             Tensor byMean = random.normal(1, DType.FLOAT32, Device.CPU, 40);
-            FusedCrossEntropy plain = new FusedCrossEntropy(exact, targets);
+            FusedCrossEntropy plain = new FusedCrossEntropy(exact, targets, TokenStatistic.ALL);
             Tensor narrow = exact.to(DType.FLOAT32);
-            FusedCrossEntropy fast = new FusedCrossEntropy(narrow, targets);
+            FusedCrossEntropy fast = new FusedCrossEntropy(narrow, targets, TokenStatistic.ALL);
             near(fast.readings().logProbs(), plain.readings().logProbs(), 2e-5);
             near(fast.readings().meanLogProbs(), plain.readings().meanLogProbs(), 2e-5);
             near(fast.readings().entropy(), plain.readings().entropy(), 2e-5);
@@ -80,9 +81,9 @@ class VectorsTest {
             Tensor targetLogs = logs.gather(1, targets.unsqueeze(1)).squeeze(1);
             targetLogs.mul(by.to(DType.FLOAT64)).add(logs.mean(1, false).mul(byMean.to(DType.FLOAT64)))
                     .add(entropy.mul(byEntropy.to(DType.FLOAT64))).sum().backward();
-            FusedCrossEntropy plain = new FusedCrossEntropy(exact, targets);
+            FusedCrossEntropy plain = new FusedCrossEntropy(exact, targets, TokenStatistic.ALL);
             near(plain.gradient(by, byMean, Optional.of(byEntropy)), leaf.grad(), 1e-12);
-            FusedCrossEntropy fast = new FusedCrossEntropy(exact.to(DType.FLOAT32), targets);
+            FusedCrossEntropy fast = new FusedCrossEntropy(exact.to(DType.FLOAT32), targets, TokenStatistic.ALL);
             near(fast.gradient(by, byMean, Optional.of(byEntropy)), leaf.grad(), 5e-6);
         }
     }
@@ -91,7 +92,7 @@ class VectorsTest {
     void sixtyNatsApartStayFinite() {
         try (Scope scope = Scope.open()) {
             Tensor scores = Tensors.of(new float[]{60, 0, -60, 0, 0, 0, 0, 0}, 2, 4);
-            FusedCrossEntropy read = new FusedCrossEntropy(scores, Tensors.of(new long[]{2, 1}));
+            FusedCrossEntropy read = new FusedCrossEntropy(scores, Tensors.of(new long[]{2, 1}), TokenStatistic.ALL);
             assertThat(read.readings().logProbs().toFloats()).containsExactly(-120f, (float) -Math.log(4));
             Tensor gradient = read.gradient(Tensors.of(new float[]{1, 1}), Tensors.of(new float[]{0, 0}));
             for (float each : gradient.toFloats()) { assertThat(each).isFinite(); }
@@ -102,7 +103,7 @@ class VectorsTest {
     void tiesGoToTheFirst() {
         try (Scope scope = Scope.open()) {
             FusedCrossEntropy read = new FusedCrossEntropy(Tensors.of(new float[]{1, 2, 2, 0, 1, 2, 2, 0}, 2, 4),
-                    Tensors.of(new long[]{1, 2}));
+                    Tensors.of(new long[]{1, 2}), TokenStatistic.ALL);
             assertThat(read.readings().correct().toFloats()).containsExactly(1, 0);
         }
     }

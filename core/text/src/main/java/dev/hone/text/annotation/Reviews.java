@@ -18,15 +18,12 @@ public final class Reviews {
 
     void add(Judgement review) { reviews.add(review); }
 
-    /** The item of a correction's reviews. A later correction of the same reply needs its own review. */
-    public static String item(Judgement correction) { return correction.id(); }
-
     /** The item of the reviews that choose the class of a record without a correction. */
     public static String classItem(String record) { return CLASS_OF + record; }
 
     /** A judgement with the text that its reviews have decided. A rejected correction has no text. */
     Judgement apply(Judgement judgement) {
-        return decision(item(judgement)).map(judgement::withText).orElse(judgement);
+        return decision(judgement.id()).map(judgement::withText).orElse(judgement);
     }
 
     /** The classes that reviewers have chosen for records without a correction, as corrections. */

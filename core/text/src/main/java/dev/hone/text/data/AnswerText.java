@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.ColumnNames;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 
@@ -30,7 +31,7 @@ final class AnswerText {
         return value.isObject()
                 ? value.propertyNames().stream().filter(part::isNamed)
                         .filter(name -> SampledColumns.isNumber(value.path(name)))
-                        .min(Comparator.comparingInt(name -> part.names().indexOf(Part.normal(name))))
+                        .min(Comparator.comparingInt(name -> part.names().indexOf(ColumnNames.normal(name))))
                 : Optional.empty();
     }
 

@@ -5,6 +5,7 @@ import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.RowTexts;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
@@ -35,8 +36,6 @@ public record ClassColumns(String first, String text, String label, boolean seve
     private static final String STORED_NAME = "name of the class";
     /** The cell of a row that its file marks as having no class. */
     static final String UNLABELLED = "-1 (no label)";
-
-    public ClassColumns(String text, String label) { this("", text, label, false); }
 
     /**
      * Finds the columns in the first rows of some files. The roles {@code prompt}, {@code completion} and {@code label}
@@ -239,7 +238,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
             if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".parquet")) { continue; }
             try (RowReader reader = DataFiles.open(file, false)) {
                 reader.classNames().forEach((column, stored) -> {
-                    if (Part.normal(column).equals(Part.normal(label))) { names.put(file, stored); }
+                    if (ColumnNames.normal(column).equals(ColumnNames.normal(label))) { names.put(file, stored); }
                 });
             }
         }
@@ -288,7 +287,8 @@ public record ClassColumns(String first, String text, String label, boolean seve
         }
         List<String> unused = present.stream().filter(name -> !kept.contains(name) && !textColumns().contains(name))
                 .toList();
-        return RowCache.read(inputs, reading, () -> joined(inputs, reading, new Schema(Shape.TEXT, names, unused)));
+        return RowCache.read(inputs, reading,
+                () -> joined(inputs, reading, new Schema(Shape.TEXT, names, unused, DialogueFormat.NONE, List.of())));
     }
 
     /** Reads rows whose texts come from several columns. */

@@ -38,7 +38,7 @@ public final class ClassNames {
     /** Whether a cell is one name, even if it has separators. */
     private final boolean whole;
     private final List<String> names = new ArrayList<>();
-    /** By name, and by {@link #key}. */
+    /** By name, and by {@link ClassSpelling#key}. */
     private final Map<String, Integer> indices = new HashMap<>();
     private final int[] counts;
 
@@ -77,9 +77,6 @@ public final class ClassNames {
         cells.forEach((cell, count) -> indices(cell).forEach(index -> counts[index] += count));
     }
 
-    /** The classes of rows for a new model. */
-    public ClassNames(ClassColumns columns, List<Sample> rows) { this(columns, rows, List.of(), false); }
-
     /**
      * Whether short cells that several rows share are answers. They are if they end like sentences, or if their column is
      * named like an answer. Yes and no, numbers and the letters of choices are classes.
@@ -101,17 +98,17 @@ public final class ClassNames {
 
     private void add(String name) {
         indices.put(name, names.size());
-        indices.putIfAbsent(key(name), names.size());
+        indices.putIfAbsent(ClassSpelling.key(name), names.size());
         names.add(name);
     }
 
-    /** The number under which a Parquet file stores each class, by its {@link #key}. */
+    /** The number under which a Parquet file stores each class, by its {@link ClassSpelling#key}. */
     private Map<String, Long> storedNumbers(List<Sample> rows) {
         Map<String, Long> numbers = new HashMap<>();
         for (Sample row : rows) {
             String stored = columns.rawCell(row);
             if (!stored.equals(cell(row)) && stored.matches("\\d{1,9}")) {
-                numbers.putIfAbsent(key(cell(row)), Long.valueOf(stored));
+                numbers.putIfAbsent(ClassSpelling.key(cell(row)), Long.valueOf(stored));
             }
         }
         return numbers;
@@ -123,17 +120,16 @@ public final class ClassNames {
                 .<String>comparingLong(key -> numbers.getOrDefault(key,
                         WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE))
                 .thenComparing(Comparator.naturalOrder()));
-        found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : ClassSpelling.tidy(name)));
+        found.forEach(
+                name -> spellings.putIfAbsent(ClassSpelling.key(name), answers ? name : ClassSpelling.tidy(name)));
         names.clear();
         indices.clear();
         spellings.values().forEach(this::add);
     }
 
-    /** Equal for the spellings of one class. */
-    public static String key(String name) { return ClassSpelling.key(name); }
-
     private boolean isMissing(String cell) {
-        return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
+        return !names.contains(cell)
+                && (ClassSpelling.key(cell).isEmpty() || MISSING.contains(ClassSpelling.key(cell)));
     }
 
     /** Label Studio writes several labels as {@code {"choices": […]}}, and a taxonomy's labels as lists of their parents. */
@@ -171,7 +167,7 @@ public final class ClassNames {
      * @param ofClasses false if the cells may be answers, such as "Yes" and "Yes, on Mondays"
      */
     private static boolean partsRecur(List<String> cells, Pattern separator, boolean ofClasses) {
-        Set<String> keys = cells.stream().map(ClassNames::key).collect(Collectors.toSet());
+        Set<String> keys = cells.stream().map(ClassSpelling::key).collect(Collectors.toSet());
         List<String> joined = keys.stream().filter(key -> separator.matcher(key).find()).toList();
         Set<String> parts = joined.stream().flatMap(separator::splitAsStream).map(String::strip)
                 .collect(Collectors.toSet());
@@ -205,7 +201,7 @@ public final class ClassNames {
     /** The index of a class, or -1. */
     public int index(String name) {
         Integer exact = indices.get(name);
-        return exact != null ? exact : indices.getOrDefault(key(name), -1);
+        return exact != null ? exact : indices.getOrDefault(ClassSpelling.key(name), -1);
     }
 
     /** The names in a row, as it writes them. */

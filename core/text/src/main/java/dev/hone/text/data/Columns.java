@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.rating.RatingNames;
@@ -135,7 +136,7 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     }
 
     private static Optional<String> key(Collection<String> keys, String name) {
-        String wanted = Part.normal(name);
-        return keys.stream().filter(key -> Part.normal(key).equals(wanted)).findFirst();
+        String wanted = ColumnNames.normal(name);
+        return keys.stream().filter(key -> ColumnNames.normal(key).equals(wanted)).findFirst();
     }
 }

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.JsonText;
@@ -399,7 +400,7 @@ final class DatasetReader {
         if (harmful && combines && options.kind() != DataKind.SAFETY) { unsafe++; }
         if (recorded.isObject()) {
             Set<Feedback.Mark> marks = EnumSet.allOf(Feedback.Mark.class);
-            marks.removeIf(mark -> !recorded.path(Part.normal(mark.name())).asBoolean(false));
+            marks.removeIf(mark -> !recorded.path(ColumnNames.normal(mark.name())).asBoolean(false));
             feedback.addThumb(sample, recorded.path("value").asDouble(Feedback.NEUTRAL), marks);
         } else if (!isFeedback(known)) {
             if (options.kind() != DataKind.DEMONSTRATIONS) {

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
@@ -47,7 +48,7 @@ public final class ExpectedAnswer {
         this.schema = schema;
         this.question = question.strip();
         for (String column : row.fields().propertyNames()) {
-            if (!schema.prompt().contains(column)) { columns.putIfAbsent(Part.normal(column), column); }
+            if (!schema.prompt().contains(column)) { columns.putIfAbsent(ColumnNames.normal(column), column); }
         }
         for (String column : row.fields().propertyNames()) {
             if (!schema.prompt().contains(column)) { columns.putIfAbsent(Part.english(column), column); }

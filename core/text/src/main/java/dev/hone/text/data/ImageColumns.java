@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.HubFiles;
 import dev.hone.text.data.file.ImageFiles;
 import dev.hone.text.data.file.JsonText;
@@ -69,11 +70,11 @@ final class ImageColumns {
         if (options.sources() == ImageOptions.Sources.NONE || !options.columns().isEmpty()) { return; }
         for (String column : row.fields().propertyNames()) {
             if (texts.contains(column) || usual.contains(column) || detected.contains(column)) { continue; }
-            if (USUAL.contains(Part.normal(column))) {
+            if (USUAL.contains(ColumnNames.normal(column))) {
                 usual.add(column);
                 continue;
             }
-            boolean suggests = NAME.matcher(Part.normal(column)).matches();
+            boolean suggests = NAME.matcher(ColumnNames.normal(column)).matches();
             for (JsonNode cell : cells(row, column)) {
                 String text = text(source(cell));
                 boolean address = FILE.matcher(text).matches() || suggests && WEB.matcher(text).matches();
@@ -90,11 +91,12 @@ final class ImageColumns {
         if (!usual.isEmpty()) {
             used.addAll(usual);
             columns = usual.stream().filter(name -> !cells(row, name).isEmpty())
-                    .min(Comparator.comparingInt(name -> USUAL.indexOf(Part.normal(name)))).stream().toList();
+                    .min(Comparator.comparingInt(name -> USUAL.indexOf(ColumnNames.normal(name)))).stream().toList();
         }
         if (columns.isEmpty() && !detected.isEmpty()) {
-            String stem = stem(detected.stream().filter(name -> NAME.matcher(Part.normal(name)).matches()).findFirst()
-                    .orElseGet(detected::getFirst));
+            String stem = stem(
+                    detected.stream().filter(name -> NAME.matcher(ColumnNames.normal(name)).matches()).findFirst()
+                            .orElseGet(detected::getFirst));
             columns = detected.stream().filter(name -> stem(name).equals(stem))
                     .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder())).toList();
         }
@@ -102,7 +104,7 @@ final class ImageColumns {
         return columns.stream().filter(name -> !texts.contains(name) && !cells(row, name).isEmpty()).toList();
     }
 
-    private static String stem(String column) { return Part.normal(column).replaceAll("_?\\d+", ""); }
+    private static String stem(String column) { return ColumnNames.normal(column).replaceAll("_?\\d+", ""); }
 
     /** Whether rows of the file have images, so that {@code <image>} is a marker for all models. */
     boolean exist() { return !usual.isEmpty() || !detected.isEmpty() || !options.columns().isEmpty(); }

@@ -15,16 +15,11 @@ import java.util.Optional;
  */
 public record ImageOptions(Sources sources, Optional<Path> folder, String marker, List<String> columns) {
     /** Reads only text. */
-    public static final ImageOptions NONE = new ImageOptions(Sources.NONE, Optional.empty(), "");
+    public static final ImageOptions NONE = new ImageOptions(Sources.NONE, Optional.empty(), "", List.of());
     /** Reads all images, without a model. */
-    public static final ImageOptions ANY = new ImageOptions(Sources.ANY, Optional.empty(), "");
+    public static final ImageOptions ANY = new ImageOptions(Sources.ANY, Optional.empty(), "", List.of());
 
     public ImageOptions { columns = List.copyOf(columns); }
-
-    /** Detects the columns. */
-    public ImageOptions(Sources sources, Optional<Path> folder, String marker) {
-        this(sources, folder, marker, List.of());
-    }
 
     /** @throws DataException if columns are named although no images are read */
     public ImageOptions withColumns(List<String> names) {

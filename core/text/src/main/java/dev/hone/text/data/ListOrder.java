@@ -101,7 +101,7 @@ record ListOrder(SampledColumns columns, String answers) {
         if (text.matches("\\d{1,9}(\\.0)?")) { return (int) Double.parseDouble(text); }
         int equal = list.stream().map(answer -> AnswerText.of(answer).asString("").strip()).toList().indexOf(text);
         if (equal >= 0 && !text.isEmpty()) { return equal; }
-        String letter = Part.normal(text).replaceFirst("^(model|answer|response)_", "");
+        String letter = ColumnNames.normal(text).replaceFirst("^(model|answer|response)_", "");
         return letter.matches("[a-z]") ? letter.charAt(0) - 'a' : -1;
     }
 }

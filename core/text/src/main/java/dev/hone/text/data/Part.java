@@ -68,11 +68,8 @@ enum Part {
         return CHOSEN.isNamed(chosen) && REJECTED.isNamed(rejected);
     }
 
-    /** Normalises the name of a column for comparisons. */
-    static String normal(String column) { return ColumnNames.normal(column); }
-
     /** The normalised name of a column, translated if it is a usual name in another language. */
-    static String english(String column) { return ColumnNames.english(normal(column)); }
+    static String english(String column) { return ColumnNames.english(ColumnNames.normal(column)); }
 
     /** Whether the name of a column suggests training data. */
     static boolean counts(String column) {

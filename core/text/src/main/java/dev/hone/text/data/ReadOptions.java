@@ -18,16 +18,10 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
         List<String> fields, long characters, ImageOptions images) {
     public ReadOptions { fields = List.copyOf(fields); }
 
-    /** Reads only text. */
-    public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
-            List<String> fields, long characters) {
-        this(columns, dialogueFormat, skipBadRows, kind, fields, characters, ImageOptions.NONE);
-    }
-
     /** Keeps all samples. */
     public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
             List<String> fields) {
-        this(columns, dialogueFormat, skipBadRows, kind, fields, Long.MAX_VALUE);
+        this(columns, dialogueFormat, skipBadRows, kind, fields, Long.MAX_VALUE, ImageOptions.NONE);
     }
 
     public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind) {

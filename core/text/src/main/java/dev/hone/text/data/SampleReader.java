@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -400,7 +401,7 @@ public final class SampleReader extends PassageReader {
         String field = schema.rating().orElseThrow();
         JsonNode label = RatingCell.value(mean(row.required(field)));
         JsonNode value = SampledColumns.isNumber(label)
-                || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
+                || !Part.LABEL.isNamed(field) && !ColumnNames.normal(field).equals("class")
                         ? mean(row.required(field))
                         : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
                                 .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));

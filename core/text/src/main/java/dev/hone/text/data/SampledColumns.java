@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.config.io.TryParse;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -19,7 +20,7 @@ final class SampledColumns {
         this.rows = rows;
         Set<String> all = new LinkedHashSet<>();
         rows.forEach(row -> all.addAll(row.fields().propertyNames()));
-        all.forEach(name -> names.putIfAbsent(Part.normal(name), name));
+        all.forEach(name -> names.putIfAbsent(ColumnNames.normal(name), name));
         all.forEach(name -> names.putIfAbsent(name, name));
         all.forEach(name -> names.putIfAbsent(Part.english(name), name));
     }

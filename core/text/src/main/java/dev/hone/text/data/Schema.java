@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.Rating;
 import dev.hone.text.data.rating.RatingNames;
@@ -46,11 +47,6 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         prompt = List.copyOf(prompt);
         notes = Set.copyOf(notes);
         warnings = List.copyOf(warnings);
-    }
-
-    /** For texts without turn markers. */
-    public Schema(Shape shape, Map<String, String> fields, List<String> unused) {
-        this(shape, fields, unused, DialogueFormat.NONE, List.of());
     }
 
     public Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
@@ -102,7 +98,8 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     /** Marks a column as used, because another part of a run reads it. */
     public Schema withUsed(String column) {
-        List<String> rest = unused.stream().filter(name -> !Part.normal(name).equals(Part.normal(column))).toList();
+        List<String> rest = unused.stream().filter(name -> !ColumnNames.normal(name).equals(ColumnNames.normal(column)))
+                .toList();
         return new Schema(shape, fields, rest, dialogues, others, prompt, notes, warnings);
     }
 
@@ -205,7 +202,7 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         if (counting.isEmpty()) { return Optional.of(columns); }
         boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
                 || Part.SCORE.isNamed(column) || RatingNames.isJudgement(column)
-                || Part.normal(column).equals("weight"));
+                || ColumnNames.normal(column).equals("weight"));
         return Optional.of(columns + ". Should " + String.join(" or ", counting) + " count? " + (verdicts
                 ? "All rows have the same weight: remove bad rows, set how often rows are used with"
                         + " 'FILE(priority=COLUMN)', or choose a method for labelled data"

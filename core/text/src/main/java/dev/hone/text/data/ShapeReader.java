@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.rating.BinaryLabel;
 import dev.hone.text.data.rating.RatingNames;
@@ -334,7 +335,8 @@ final class ShapeReader {
         boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
         return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
                 && free(Part.COMPLETION.names()).filter(this::isAnswer).findFirst()
-                        .filter(column -> take("completion", List.of(Part.normal(column)), ShapeReader::isCompletion))
+                        .filter(column -> take("completion", List.of(ColumnNames.normal(column)),
+                                ShapeReader::isCompletion))
                         .isPresent();
     }
 
@@ -398,7 +400,7 @@ final class ShapeReader {
         boolean asked = named.containsKey("chosen") || named.containsKey("rejected");
         // next to other answers, numbers in chosen and rejected are their indices
         boolean numbers = free(Part.ANSWERS.names()).findAny().isEmpty()
-                && columns.all().stream().noneMatch(column -> Part.normal(column).matches(".+(_[ab]|\\d)"));
+                && columns.all().stream().noneMatch(column -> ColumnNames.normal(column).matches(".+(_[ab]|\\d)"));
         for (int i = 0; i < Part.CHOSEN.names().size(); i++) {
             fields.clear();
             Predicate<JsonNode> fits = i == 0 && numbers ? ShapeReader::isCompletion : SampledColumns::isSpeech;

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.ToolJson;
@@ -53,7 +54,8 @@ final class TurnReader {
 
     /** Whether a row is a single turn: a text with a known role. */
     static boolean isTurnRow(JsonNode row) {
-        return ROLE_KEYS.stream().map(row::path).anyMatch(name -> role(Part.normal(name.asString(""))).isPresent())
+        return ROLE_KEYS.stream().map(row::path)
+                .anyMatch(name -> role(ColumnNames.normal(name.asString(""))).isPresent())
                 && CONTENT_KEYS.stream().map(row::path).anyMatch(JsonNode::isString);
     }
 
@@ -69,7 +71,7 @@ final class TurnReader {
         }
         JsonNode last = turns.isArray() && !turns.isEmpty() ? turns.path(turns.size() - 1) : turns;
         return ROLE_KEYS.stream().filter(last::has).findFirst()
-                .map(key -> role(Part.normal(last.path(key).asString(""))).equals(Optional.of(Role.ASSISTANT)))
+                .map(key -> role(ColumnNames.normal(last.path(key).asString(""))).equals(Optional.of(Role.ASSISTANT)))
                 .orElse(last.isArray() || pair(last).isPresent() || last.isString() && turns.size() % 2 == 0);
     }
 
@@ -168,7 +170,7 @@ final class TurnReader {
     private Message message(JsonNode turn, String at) {
         String roleKey = key(turn, ROLE_KEYS, at);
         JsonNode role = turn.path(roleKey);
-        String name = Part.normal(role.asString(""));
+        String name = ColumnNames.normal(role.asString(""));
         if (CALLS.contains(name)) { return calls(turn, at); }
         Role speaker = role(name).orElseThrow(() -> row.unexpected(at + "." + roleKey, role,
                 "system, user, assistant or tool (or human, gpt, bot, function …)"));
@@ -279,7 +281,8 @@ final class TurnReader {
     private String content(JsonNode turn, String at) {
         String key = key(turn, CONTENT_KEYS, at);
         JsonNode value = turn.path(key);
-        if (value.isContainer() && TOOL.equals(role(Part.normal(turn.path(key(turn, ROLE_KEYS, at)).asString(""))))
+        if (value.isContainer()
+                && TOOL.equals(role(ColumnNames.normal(turn.path(key(turn, ROLE_KEYS, at)).asString(""))))
                 && !value.path(0).has("text")) {
             return value.toString(); // result of a function
         }

@@ -111,7 +111,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     }
 
     /** Whether a column counts the votes for its answer. */
-    static boolean countsVotes(String column) { return VOTES.matcher(Part.normal(column)).find(); }
+    static boolean countsVotes(String column) { return VOTES.matcher(ColumnNames.normal(column)).find(); }
 
     /** The column with people's vote, which has priority over scores. */
     private Optional<String> vote(List<String> answers) {
@@ -131,7 +131,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     }
 
     private boolean isSigned(String column) {
-        return HELP_STEER.contains(Part.normal(column)) && columns.mostly(column, JsonNode::isNumber)
+        return HELP_STEER.contains(ColumnNames.normal(column)) && columns.mostly(column, JsonNode::isNumber)
                 || columns.ratings(column).stream().anyMatch(TwoAnswers::isNegative);
     }
 
@@ -139,8 +139,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** Only HelpSteer's scale has a known direction. With -1 as the lowest value, a 1 can also name an answer. */
     private void requireDirection(String column, List<String> answers) {
-        boolean helpSteer = marks(answers).equals(List.of("1", "2")) && (HELP_STEER.contains(Part.normal(column))
-                || Part.normal(column).equals("preference")
+        boolean helpSteer = marks(answers).equals(List.of("1", "2")) && (HELP_STEER.contains(ColumnNames.normal(column))
+                || ColumnNames.normal(column).equals("preference")
                         && columns.ratings(column).stream().anyMatch(value -> value.asDouble(0) < -1));
         if (!helpSteer) { throw unclearScale(where, column, answers); }
     }
@@ -154,8 +154,10 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** Two columns whose names differ only in a suffix, such as a and b. */
     private List<String> pair(Pattern meaning, Predicate<JsonNode> kind) {
-        List<String> fitting = columns.all().stream().filter(column -> meaning.matcher(Part.normal(column)).find()
-                && columns.values(column).findAny().isPresent() && columns.fits(column, kind)).toList();
+        List<String> fitting = columns.all().stream()
+                .filter(column -> meaning.matcher(ColumnNames.normal(column)).find()
+                        && columns.values(column).findAny().isPresent() && columns.fits(column, kind))
+                .toList();
         return fitting.stream().flatMap(one -> fitting.stream().map(other -> List.of(one, other)))
                 .filter(both -> MARKS.contains(marks(both))).findFirst().orElse(List.of());
     }
@@ -174,7 +176,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** The words of a name, with numbers as separate words. */
     static List<String> words(String name) {
-        return List.of(Part.normal(name).replaceAll("(?<=\\p{L})(?=\\d)", "_").split("_"));
+        return List.of(ColumnNames.normal(name).replaceAll("(?<=\\p{L})(?=\\d)", "_").split("_"));
     }
 
     /** The column with the better answer. */
@@ -199,10 +201,12 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         String normalised = BinaryLabel.single(value).asString("").replaceFirst("\\.0$", "").replaceAll(
                 "[^\\p{L}\\p{N}]+",
                 " ");
-        if (TIE.matcher(Part.normal(normalised)).matches()) { return OptionalInt.of(-1); }
+        if (TIE.matcher(ColumnNames.normal(normalised)).matches()) { return OptionalInt.of(-1); }
         List<String> marks = marks(answers);
         for (int side = 0; side < 2; side++) {
-            if (Part.normal(normalised).equals(Part.normal(answers.get(side)))) { return OptionalInt.of(side); }
+            if (ColumnNames.normal(normalised).equals(ColumnNames.normal(answers.get(side)))) {
+                return OptionalInt.of(side);
+            }
         }
         Matcher vote = VOTE.matcher(String.join("_", words(normalised)));
         if (!vote.matches()) { return OptionalInt.empty(); }

@@ -11,8 +11,6 @@ public final class PlainTokens {
     private final OptionalInt eos;
     private final boolean appendsEnd;
 
-    PlainTokens(Tokenizer tokenizer) { this(tokenizer, true); }
-
     /** @param appendsEnd whether an answer gets an end token even if the tokenizer adds none */
     PlainTokens(Tokenizer tokenizer, boolean appendsEnd) {
         this.appendsEnd = appendsEnd;

@@ -28,7 +28,7 @@ public final class PromptEncoder {
     /** @param positions the model's context length; prompts far beyond it are refused before they are tokenized */
     public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template, int positions) {
         this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
-                new PlainTokens(tokenizer), true), positions, UnaryOperator.identity());
+                new PlainTokens(tokenizer, true), true), positions, UnaryOperator.identity());
     }
 
     private PromptEncoder(PartsEncoder parts, int positions, UnaryOperator<Message> asking) {

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Span;
 import dev.hone.text.TemplateException;
+import dev.hone.text.TextSources;
 import dev.hone.text.template.jinja.JinjaText;
 
 /**
@@ -61,6 +62,6 @@ record ChatTemplateContinuation(List<Map<String, ?>> messages, String content) {
         if (!text.startsWith(TAG, at)) { kept = JinjaText.strip(kept, JinjaText::isSpace, false, true).toString(); }
         int end = kept.length();
         return new RenderedText(kept, rendered.generated().stream().filter(span -> span.start() < end)
-                .map(span -> new Span(span.start(), Math.min(span.end(), end))).toList());
+                .map(span -> new Span(span.start(), Math.min(span.end(), end))).toList(), TextSources.NONE);
     }
 }

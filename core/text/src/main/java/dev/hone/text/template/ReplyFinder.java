@@ -239,7 +239,8 @@ final class ReplyFinder {
     /** A reply without words: only its end token, or an empty range. */
     private Optional<Span> silent(int message) {
         RenderedText prompt = rendered(messages.subList(0, message), true)
-                .or(() -> Optional.of(new RenderedText("", List.of())).filter(nothing -> message == 0))
+                .or(() -> Optional.of(new RenderedText("", List.of(), TextSources.NONE))
+                        .filter(nothing -> message == 0))
                 .orElseThrow(() -> unclear(message));
         RenderedText whole = rendered(messages.subList(0, message + 1), false).orElseThrow(() -> unclear(message));
         if (sources.fields().isEmpty() && !text.startsWith(whole.text())) { throw unclear(message); }

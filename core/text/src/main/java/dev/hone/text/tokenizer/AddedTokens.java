@@ -18,19 +18,11 @@ public final class AddedTokens {
     private AddedTokens() {}
 
     /**
-     * Gives each new special token the next free id.
-     *
-     * @param roles tokens by role ({@code eos_token}, {@code pad_token}, …), which are also added
-     * @return the new vocabulary
-     */
-    public static Vocabulary add(Path folder, List<String> tokens, Map<String, String> roles) {
-        return add(folder, tokens, _ -> true, roles);
-    }
-
-    /**
-     * Like {@link #add(Path, List, Map)}, also for ordinary tokens. No added token is ever split.
+     * Gives each new token the next free id. No added token is ever split.
      *
      * @param special selects the tokens that answers leave out; tokens with a role are always special
+     * @param roles tokens by role ({@code eos_token}, {@code pad_token}, …), which are also added
+     * @return the new vocabulary
      */
     public static Vocabulary add(Path folder, List<String> tokens, Predicate<String> special,
             Map<String, String> roles) {

@@ -102,7 +102,7 @@ class ClassColumnsTest {
 
     @Test
     void joinsColumnsAndNamesARowWithoutText() throws IOException {
-        ClassColumns columns = new ClassColumns("subject+body", "label");
+        ClassColumns columns = new ClassColumns("", "subject+body", "label", false);
         assertThat(columns.read(table("subject,body,label / a,b,x / c,,y"), ReadOptions.defaults()).samples())
                 .map(ClassColumns::text)
                 .containsExactly("a\n\nb", "c");

@@ -7,6 +7,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.text.Image;
 import dev.hone.text.Pixels;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,8 @@ class HubRowsTest {
 
     private static List<Image> images(Path rows, ImageOptions.Sources sources, Optional<Path> folder) {
         return Image.in(Dataset.read(List.of(rows.toString()),
-                ReadOptions.defaults().withImages(new ImageOptions(sources, folder, "<pic>"))).samples().getFirst()
+                ReadOptions.defaults().withImages(new ImageOptions(sources, folder, "<pic>", List.of()))).samples()
+                .getFirst()
                 .prompt().text());
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ParquetClassesTest {
     private static final String TEAMS = "{\"names\": [\"shipping\", \"Büro\"], \"_type\": \"ClassLabel\"}";
-    private static final ClassColumns COLUMNS = new ClassColumns("text", "label");
+    private static final ClassColumns COLUMNS = new ClassColumns("", "text", "label", false);
 
     @TempDir
     Path folder;
@@ -40,7 +40,7 @@ class ParquetClassesTest {
     @Test
     void classesGetTheirNamesAndRowsWithoutOneAreSkipped() throws SQLException {
         Dataset all = read(file("[0, -1, 1]", TEAMS));
-        ClassNames names = new ClassNames(COLUMNS, all.samples());
+        ClassNames names = new ClassNames(COLUMNS, all.samples(), List.of(), false);
         Dataset labelled = names.labelled(all, false);
         assertThat(labelled.samples()).flatMap(names::written).containsExactly("shipping", "Büro");
         assertThat(names.names()).containsExactly("shipping", "Büro");
@@ -51,7 +51,8 @@ class ParquetClassesTest {
     @ValueSource(strings = {"[%s]", "{\"feature\": %s, \"_type\": \"List\"}"})
     void listsAreSeveralLabels(String type) throws SQLException {
         List<Sample> rows = read(file("[[0, 1], [1], []]", type.formatted(TEAMS))).samples();
-        assertThat(rows).map(new ClassNames(COLUMNS, rows)::written).containsExactly(List.of("shipping", "Büro"),
+        assertThat(rows).map(new ClassNames(COLUMNS, rows, List.of(), false)::written).containsExactly(
+                List.of("shipping", "Büro"),
                 List.of("Büro"), List.of());
     }
 

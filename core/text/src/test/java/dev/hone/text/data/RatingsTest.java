@@ -342,7 +342,7 @@ class RatingsTest {
         write("annotation_id;annotator;lead_time;text;topic", "1;1;2.5;one;java", "2;1;3.5;two;java",
                 "3;1;1.5;three;[{'taxonomy': [['java'], ['.NET', 'C#']]}]");
         ClassColumns columns = ClassColumns.find(files, options(), false).orElseThrow();
-        assertThat(new ClassNames(columns, columns.read(files, options()).samples()).names())
+        assertThat(new ClassNames(columns, columns.read(files, options()).samples(), List.of(), false).names())
                 .containsExactly(".NET > C#", "java");
     }
 
@@ -400,7 +400,7 @@ class RatingsTest {
     void annotationToolsWriteSeveralLabels(String both) throws IOException {
         write("text;label", "one;java", "two;C#", "three;" + both);
         ClassColumns columns = ClassColumns.find(files, options(), false).orElseThrow();
-        ClassNames names = new ClassNames(columns, columns.read(files, options()).samples());
+        ClassNames names = new ClassNames(columns, columns.read(files, options()).samples(), List.of(), false);
         assertThat(names.names()).containsExactly("C#", "java");
         assertThat(names.isMultiLabel()).isTrue();
     }

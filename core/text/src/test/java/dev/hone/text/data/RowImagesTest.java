@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RowImagesTest {
     private static final byte[] RED = Pixels.filled(6, 4, 0xFF0000).png();
     private static final byte[] BLUE = Pixels.filled(3, 5, 0x0000FF).png();
-    private static final ImageOptions FOR_MODEL = new ImageOptions(ImageOptions.Sources.ANY, Optional.empty(), "<pic>");
+    private static final ImageOptions FOR_MODEL = new ImageOptions(ImageOptions.Sources.ANY, Optional.empty(), "<pic>",
+            List.of());
 
     @TempDir
     Path folder;
@@ -143,7 +145,8 @@ class RowImagesTest {
         });
         server.start();
         try {
-            ImageOptions embedded = new ImageOptions(ImageOptions.Sources.EMBEDDED, Optional.empty(), "<pic>");
+            ImageOptions embedded = new ImageOptions(ImageOptions.Sources.EMBEDDED, Optional.empty(), "<pic>",
+                    List.of());
             for (String source : List.of("b.png", "http://127.0.0.1:" + server.getAddress().getPort() + "/b.png")) {
                 Path file = file("{'image':'" + source + "','prompt':'q'}");
                 assertThatThrownBy(() -> read(file, DataKind.PROMPTS, embedded)).hasMessageContaining("opens no paths");

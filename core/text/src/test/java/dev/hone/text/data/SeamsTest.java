@@ -13,7 +13,7 @@ class SeamsTest {
             samples.add(Sample.dialogue(Message.user(sides[i]), Message.assistant(sides[i + 1])));
         }
         Schema schema = new Schema(Shape.PROMPT_COMPLETION, Map.of("prompt", "prompt", "completion", "completion"),
-                List.of());
+                List.of(), DialogueFormat.NONE, List.of());
         return new Dataset(samples, schema, Dataset.Skipped.none());
     }
 

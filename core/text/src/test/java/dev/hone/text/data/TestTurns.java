@@ -9,6 +9,7 @@ public final class TestTurns {
     private TestTurns() {}
 
     public static List<Message> read(Row row, String field) {
-        return new PassageReader(row, new Schema(Shape.MESSAGES, Map.of(), List.of())).turns(field);
+        return new PassageReader(row, new Schema(Shape.MESSAGES, Map.of(), List.of(), DialogueFormat.NONE, List.of()))
+                .turns(field);
     }
 }

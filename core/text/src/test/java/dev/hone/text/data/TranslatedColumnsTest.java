@@ -35,7 +35,8 @@ class TranslatedColumnsTest {
     @CsvSource({"GBK, 序号, 文本, 标签", "Big5, 編號, 內容, 標籤"})
     void textsHaveClasses(String charset, String id, String text, String label) throws IOException {
         List<String> rows = table(charset, String.join(",", id, text, label) + "\n1,很好,是\n2,太差,否\n");
-        assertThat(ClassColumns.find(rows, ReadOptions.defaults(), false)).contains(new ClassColumns(text, label));
+        assertThat(ClassColumns.find(rows, ReadOptions.defaults(), false))
+                .contains(new ClassColumns("", text, label, false));
         assertThat(SchemaDetector.kinds(rows, ReadOptions.defaults())).doesNotContain(DataKind.GRADED);
     }
 

@@ -10,8 +10,10 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Span;
 import dev.hone.text.TemplateException;
+import dev.hone.text.TextSources;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.Shape;
@@ -139,7 +141,7 @@ class ExampleEncoderTest {
         ConversationRenderer rewrites = new ConversationRenderer() {
             @Override public RenderedText render(List<Message> messages, boolean addGenerationPrompt) {
                 String text = grows.render(messages, addGenerationPrompt).text();
-                return new RenderedText(messages.size() + " turns\n" + text, List.of());
+                return new RenderedText(messages.size() + " turns\n" + text, List.of(), TextSources.NONE);
             }
 
             @Override public boolean marksGeneration() { return false; }
@@ -163,7 +165,7 @@ class ExampleEncoderTest {
                 if (messages.isEmpty()) { throw new TemplateException("no messages"); }
                 return new RenderedText(
                         plain.render(messages, addGenerationPrompt).text() + (addGenerationPrompt ? "think\n" : ""),
-                        List.of());
+                        List.of(), TextSources.NONE);
             }
 
             @Override public boolean marksGeneration() { return false; }
@@ -303,13 +305,15 @@ class ExampleEncoderTest {
     static Dataset dataset(Shape shape, Sample... samples) {
         List<Sample> rows = IntStream.range(0, samples.length)
                 .mapToObj(i -> samples[i].at(Origin.line(Path.of("data.jsonl"), i + 1))).toList();
-        return new Dataset(rows, new Schema(shape, Map.of(), List.of()), Dataset.Skipped.none());
+        return new Dataset(rows, new Schema(shape, Map.of(), List.of(), DialogueFormat.NONE, List.of()),
+                Dataset.Skipped.none());
     }
 
     @Test
     void aTemplateThatCannotWriteAnythingIsBlamedAndNoRow() {
         Dataset rows = new Dataset(List.of(TALK.at(Origin.line(Path.of("rows.jsonl"), 1))),
-                new Schema(Shape.MESSAGES, Map.of(), List.of()), Dataset.Skipped.none());
+                new Schema(Shape.MESSAGES, Map.of(), List.of(), DialogueFormat.NONE, List.of()),
+                Dataset.Skipped.none());
         ExampleEncoder encoder = new ExampleEncoder(any(),
                 Optional.of(ConversationRenderer.of(ChatTemplate.parse("a\n{{ messages.x.y }}"))),
                 EncodeOptions.of(LossMode.ALL, 100));

@@ -52,7 +52,7 @@ class LabelledEncoderTest {
                 raw("the mod", "el learns", "em beeps"),
                 Sample.pair(Passage.user("2+2? "), Passage.assistant("four"), Passage.assistant("five")))) {
             Example pair = pair(plain(tokenizer, WINDOW), sample);
-            int[] prompt = new PlainTokens(tokenizer).prompt(sample.prompt().text());
+            int[] prompt = new PlainTokens(tokenizer, true).prompt(sample.prompt().text());
             assertThat(pair.promptLength()).isEqualTo(prompt.length);
             for (Encoded row : List.of(pair.sequence(0), pair.sequence(1))) {
                 assertThat(row.ids()).startsWith(prompt).endsWith(eos);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.decision.KeptTexts;
 import dev.hone.decision.LongTexts;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.decision.RowLayout;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -128,8 +129,7 @@ class LongRowsTest {
     @Test
     void anExportedScorerCutsThePromptAndRefusesTheAnswer() {
         RowLayout layout = new RowLayout(new RowLayout.Marks(new int[0], new int[]{0}, new int[0]),
-                RowLayout.Frame.NONE,
-                "", "", false, WINDOW, false);
+                RowLayout.Frame.NONE, "", "", false, WINDOW, false, ReasoningFilter.NONE);
         assertThat(layout.row(log(5_000_000), "Yes.", tokenizer::encode).ids())
                 .isEqualTo(layout.row(log(3000), "Yes.", tokenizer::encode).ids());
         assertThatThrownBy(() -> layout.row("Log?", log(5_000_000), tokenizer::encode))

@@ -5,6 +5,7 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Role;
 import dev.hone.text.Span;
+import dev.hone.text.TextSources;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
 
@@ -36,7 +37,7 @@ public record TestRenderer(String end, Marks marks) implements ConversationRende
                 }));
             }
         }
-        return new RenderedText(text + (addGenerationPrompt ? "assistant\n" : ""), generated);
+        return new RenderedText(text + (addGenerationPrompt ? "assistant\n" : ""), generated, TextSources.NONE);
     }
 
     @Override public boolean marksGeneration() { return marks != Marks.NONE; }

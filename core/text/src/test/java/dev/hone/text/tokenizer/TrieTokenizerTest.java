@@ -130,7 +130,8 @@ class TrieTokenizerTest {
 
     @Test
     void addedTokensTakeTheNextIds() {
-        Vocabulary vocabulary = AddedTokens.add(folder, List.of("<tool>", "the"), Map.of("eos_token", "<|im_end|>"));
+        Vocabulary vocabulary = AddedTokens.add(folder, List.of("<tool>", "the"), _ -> true,
+                Map.of("eos_token", "<|im_end|>"));
         assertThat(vocabulary.size()).isEqualTo(325);
         assertThat(vocabulary.eos()).hasValue(324);
         assertThat(Tokenizer.load(folder).encode("the<tool><|im_end|>")).containsExactly(293, 323, 324);

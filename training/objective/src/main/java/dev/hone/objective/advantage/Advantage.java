@@ -43,11 +43,6 @@ public sealed interface Advantage {
             boolean centerRewards) implements Advantage {
         public Gae { Checks.ranges(Gae.class, gamma, lam, whitenRewards, whitenAdvantages, centerRewards).done(); }
 
-        /** An estimation from rewards that are not centred. */
-        public Gae(double gamma, double lam, boolean whitenRewards, boolean whitenAdvantages) {
-            this(gamma, lam, whitenRewards, whitenAdvantages, false);
-        }
-
         @Override public boolean readsValues() { return true; }
 
         /** The same estimation without whitening. */
@@ -133,9 +128,6 @@ public sealed interface Advantage {
                     "The sum of the normalised rewards is always divided by the standard deviation of the batch.")
                     .done();
         }
-
-        /** Advantages from the weighted sum of the rewards. */
-        public GroupRelative(Scale scaleRewards) { this(scaleRewards, Aggregation.SUM_THEN_NORMALIZE); }
 
         /** How several rewards become the one reward of an {@link Experience}. */
         public enum Aggregation {

@@ -45,9 +45,6 @@ public record Gkd(
 
     public Gkd { Checks.ranges(Gkd.class, beta, lossTopK, lossAddTail).done(); }
 
-    /** Compares the whole vocabulary. */
-    public Gkd(double beta) { this(beta, 0, true); }
-
     @Override public Tensor compute(TeacherInputs s) {
         Support all = new Support(s.student(), s.teacher());
         return compared(all).divergence(beta).mul(s.weights()).sum().div(s.tokensInStep());

@@ -47,15 +47,15 @@ class AdvantageTest {
         double third = 0.5;
         double second = 0.35 + 0.72 * third;
         double first = 1.4 + 0.72 * second;
-        Estimate estimate = new Gae(0.9, 0.8, false, false).of(threeSteps());
+        Estimate estimate = new Gae(0.9, 0.8, false, false, false).of(threeSteps());
         assertNear(estimate.advantages()[0], first, second, third);
         assertNear(estimate.returns()[0], first + 0.5, second + 1, third + 1.5);
-        assertNear(new Gae(0.9, 0, false, false).of(threeSteps()).advantages()[0], 1.4, 0.35, 0.5);
+        assertNear(new Gae(0.9, 0, false, false, false).of(threeSteps()).advantages()[0], 1.4, 0.35, 0.5);
     }
 
     @Test
     void withLambdaOneReturnsAreMonteCarlo() {
-        Estimate estimate = new Gae(0.9, 1, false, false).of(threeSteps());
+        Estimate estimate = new Gae(0.9, 1, false, false, false).of(threeSteps());
         assertNear(estimate.returns()[0], 1 + 0.81 * 2, 0.9 * 2, 2);
         assertNear(estimate.returns()[0], Statistics.toGo(threeSteps(), 0.9)[0]);
         assertNear(estimate.advantages()[0], 2.62 - 0.5, 1.8 - 1, 0.5);
@@ -63,8 +63,8 @@ class AdvantageTest {
 
     @Test
     void returnsAreTakenBeforeWhitening() {
-        Estimate plain = new Gae(0.9, 0.8, false, false).of(threeSteps());
-        Estimate white = new Gae(0.9, 0.8, false, true).of(threeSteps());
+        Estimate plain = new Gae(0.9, 0.8, false, false, false).of(threeSteps());
+        Estimate white = new Gae(0.9, 0.8, false, true, false).of(threeSteps());
         assertNear(white.returns()[0], plain.returns()[0]);
         RunningMeanStd moments = RunningMeanStd.NONE.plus(white.advantages()[0]);
         assertThat(moments.mean()).isCloseTo(0, within(1e-12));
@@ -75,7 +75,7 @@ class AdvantageTest {
     void whitenedRewardsKeepTheirMean() {
         Experience two = new Experience(new int[2], new double[][]{{1, 3}, {NONE}}, new double[][]{{0, 0}, {9}});
         double spread = Math.sqrt(2 + 1e-8);
-        Estimate estimate = new Gae(1, 1, true, false).of(two);
+        Estimate estimate = new Gae(1, 1, true, false, false).of(two);
         assertNear(estimate.returns()[0], 4, 2 + 1 / spread);
         assertNear(estimate.advantages()[1], 0);
         assertThat(estimate.usable()).containsExactly(true, false);
@@ -100,7 +100,7 @@ class AdvantageTest {
     void anUnusableCompletionDoesNotMoveTheOthers() {
         Experience both = new Experience(new int[2], new double[][]{{1, 0, 2}, {NONE, 1}},
                 new double[][]{{0.5, 1, 1.5}, {3, 3}});
-        for (Advantage advantage : new Advantage[]{new Gae(0.9, 0.8, true, true), new BatchNormalized(1)}) {
+        for (Advantage advantage : new Advantage[]{new Gae(0.9, 0.8, true, true, false), new BatchNormalized(1)}) {
             Estimate estimate = advantage.of(both);
             assertNear(estimate.advantages()[0], advantage.of(threeSteps()).advantages()[0]);
             assertNear(estimate.advantages()[1], 0, 0);
@@ -134,12 +134,20 @@ class AdvantageTest {
     void relativeToTheGroup() {
         Experience given = experience(new int[]{0, 0, 0, 1, 1, 2}, 1, 3, NONE, 5, 5, 2);
         double pair = Math.sqrt(2);
-        Estimate group = new GroupRelative(GroupRelative.Scale.GROUP).of(given);
+        Estimate group = new GroupRelative(GroupRelative.Scale.GROUP, GroupRelative.Aggregation.SUM_THEN_NORMALIZE)
+                .of(given);
         assertNear(firsts(group), -1 / (pair + 1e-4), 1 / (pair + 1e-4), 0, 0, 0, 0);
-        assertNear(firsts(new GroupRelative(GroupRelative.Scale.NONE).of(given)), -1, 1, 0, 0, 0, 0);
-        assertNear(firsts(new GroupRelative(GroupRelative.Scale.MEAN).of(given)), -1 / 2.0001, 1 / 2.0001, 0, 0, 0, 0);
+        assertNear(firsts(
+                new GroupRelative(GroupRelative.Scale.NONE, GroupRelative.Aggregation.SUM_THEN_NORMALIZE).of(given)),
+                -1, 1, 0, 0, 0, 0);
+        assertNear(firsts(
+                new GroupRelative(GroupRelative.Scale.MEAN, GroupRelative.Aggregation.SUM_THEN_NORMALIZE).of(given)),
+                -1 / 2.0001, 1 / 2.0001, 0, 0, 0, 0);
         double batch = Math.sqrt((4.84 + 0.04 + 3.24 + 3.24 + 1.44) / 4); // of 1, 3, 5, 5, 2, whose mean is 3.2
-        assertNear(firsts(new GroupRelative(GroupRelative.Scale.BATCH).of(given)), -1 / (batch + 1e-4),
+        assertNear(
+                firsts(new GroupRelative(GroupRelative.Scale.BATCH, GroupRelative.Aggregation.SUM_THEN_NORMALIZE)
+                        .of(given)),
+                -1 / (batch + 1e-4),
                 1 / (batch + 1e-4), 0, 0, 0, 0);
         assertNear(inOrder(group), 3.2, batch, 3.0 / 5);
     }
@@ -152,11 +160,14 @@ class AdvantageTest {
     void asTheReferenceHasThem() {
         double[] rewards = {1.273, 2.469, -0.039, -0.366, 0.007, 1.668, 0.007, 0.668};
         double[] halved = {1.273, 1.969, -0.039, -0.366, 0.007, 1.168, 0.007, 0.668}; // the second at half weight
-        assertSorted(new GroupRelative(GroupRelative.Scale.GROUP), rewards, -0.9233735, -0.739547, -0.739547,
+        assertSorted(new GroupRelative(GroupRelative.Scale.GROUP, GroupRelative.Aggregation.SUM_THEN_NORMALIZE),
+                rewards, -0.9233735, -0.739547, -0.739547,
                 -0.6718066, 0.1025556, 0.3375382, 1.257642, 1.3765385);
-        assertSorted(new GroupRelative(GroupRelative.Scale.NONE), rewards, -1.2002499, -0.8732499, -0.5804999,
+        assertSorted(new GroupRelative(GroupRelative.Scale.NONE, GroupRelative.Aggregation.SUM_THEN_NORMALIZE), rewards,
+                -1.2002499, -0.8732499, -0.5804999,
                 -0.5804999, 0.0805, 0.43875, 1.0805, 1.6347499);
-        assertSorted(new GroupRelative(GroupRelative.Scale.BATCH), halved, -1.3124152, -0.9132897, -0.5559685,
+        assertSorted(new GroupRelative(GroupRelative.Scale.BATCH, GroupRelative.Aggregation.SUM_THEN_NORMALIZE), halved,
+                -1.3124152, -0.9132897, -0.5559685,
                 -0.5559685, 0.2508266, 0.6880949, 0.8611104, 1.5376098);
         assertSorted(new LeaveOneOut(false), rewards, -1.6003332, -1.1643333, -0.7739999, -0.7739999, 0.1073334,
                 0.585, 1.4406667, 2.1796665);
@@ -165,8 +176,9 @@ class AdvantageTest {
         assertSorted(new LeaveOneOut(true),
                 Arrays.stream(rewards).map(reward -> bounded.score(reward, true)).toArray(), -1.3920726, -0.7612162,
                 -0.7612162, -0.7072923, 0.6230034, 0.8994286, 1.0496825, 1.0496825);
-        double[] reported = inOrder(new GroupRelative(GroupRelative.Scale.GROUP)
-                .of(experience(new int[]{0, 0, 0, 0, 1, 1, 1, 1}, rewards)));
+        double[] reported = inOrder(
+                new GroupRelative(GroupRelative.Scale.GROUP, GroupRelative.Aggregation.SUM_THEN_NORMALIZE)
+                        .of(experience(new int[]{0, 0, 0, 0, 1, 1, 1, 1}, rewards)));
         assertThat(reported).containsExactly(new double[]{0.7108750343322754, 1.0026938915252686, 0}, within(1e-6));
     }
 
@@ -187,7 +199,7 @@ class AdvantageTest {
     /** 0.1 three times has a mean that is not 0.1: rounding must not become an advantage. */
     @Test
     void equalRewardsGiveNothing() {
-        Estimate estimate = new GroupRelative(GroupRelative.Scale.GROUP)
+        Estimate estimate = new GroupRelative(GroupRelative.Scale.GROUP, GroupRelative.Aggregation.SUM_THEN_NORMALIZE)
                 .of(experience(new int[3], 0.1, 0.1, 0.1));
         assertThat(firsts(estimate)).containsExactly(0, 0, 0);
     }
@@ -205,9 +217,9 @@ class AdvantageTest {
 
     @Test
     void nonsenseIsRefused() {
-        assertThatThrownBy(() -> new Gae(1.1, -0.1, false, false)).isInstanceOf(ConfigException.class)
+        assertThatThrownBy(() -> new Gae(1.1, -0.1, false, false, false)).isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("gamma", "lam");
-        assertThatThrownBy(() -> new Gae(1, 1, false, false).of(experience(new int[1], 1)))
+        assertThatThrownBy(() -> new Gae(1, 1, false, false, false).of(experience(new int[1], 1)))
                 .hasMessageContaining("values");
         assertThatThrownBy(() -> new Experience(new int[2], new double[1][1], new double[0][]))
                 .hasMessageContaining("same number");

@@ -91,7 +91,8 @@ class ValueBinsTest {
         try (Scope scope = Scope.open()) {
             Tensor one = Tensors.of(new double[]{1, 2});
             Tensor loss = Tensors.of(new double[]{0.4, 0.6});
-            assertThat(new RolloutInputs.Critic(one, one, one.mul(2)).error().toDoubles()).containsExactly(1, 4);
+            assertThat(new RolloutInputs.Critic(one, one, one.mul(2), Optional.empty()).error().toDoubles())
+                    .containsExactly(1, 4);
             assertThat(new RolloutInputs.Critic(one, one, one.mul(2), Optional.of(loss)).error().toDoubles())
                     .containsExactly(0.4, 0.6);
             assertThatThrownBy(() -> new RolloutInputs.Critic(one, one, one, Optional.of(Tensors.of(new double[]{1}))))

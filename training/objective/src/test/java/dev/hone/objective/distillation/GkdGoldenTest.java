@@ -3,6 +3,7 @@ package dev.hone.objective.distillation;
 import static dev.hone.objective.GoldenLosses.assertGradient;
 import static dev.hone.objective.GoldenLosses.assertLoss;
 
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,9 +46,9 @@ class GkdGoldenTest {
                             .asDouble(options.get("labels").asBoolean() ? rows.length : labels.length / (double) width);
             double temperature = options.get("temperature").asDouble();
             Tensor leaf = flat(golden.get("student_logits")).leaf();
-            Tensor loss = new Gkd(options.get("beta").asDouble()).compute(new TeacherInputs(
+            Tensor loss = new Gkd(options.get("beta").asDouble(), 0, true).compute(new TeacherInputs(
                     chosen(leaf, rows, temperature), chosen(flat(golden.get("teacher_logits")), rows, temperature),
-                    Tensors.full(1, DType.FLOAT32, rows.length), divisor));
+                    Tensors.full(1, DType.FLOAT32, rows.length), divisor, Optional.empty()));
             assertLoss(loss, expected);
             loss.backward();
             assertGradient(leaf, golden.get(name + ".grad_student_logits"));
@@ -65,12 +66,12 @@ class GkdGoldenTest {
             int[] mask = golden.ints("completion_mask");
             int[] read = IntStream.range(0, mask.length).filter(i -> mask[i] != 0).toArray();
             Tensor leaf = golden.get("student_hidden").leaf();
-            Tensor loss = new Gkd(options.get("beta").asDouble()).compute(new TeacherInputs(
+            Tensor loss = new Gkd(options.get("beta").asDouble(), 0, true).compute(new TeacherInputs(
                     chosen(scores(golden, "student", leaf, options), read, options.get("temperature").asDouble()),
                     chosen(scores(golden, "teacher", golden.get("teacher_hidden"), options), read,
                             options.get("temperature").asDouble()),
                     Tensors.full(1, DType.FLOAT32, read.length),
-                    options.get("num_items_in_batch").asDouble(read.length)));
+                    options.get("num_items_in_batch").asDouble(read.length), Optional.empty()));
             assertLoss(loss, expected);
             loss.backward();
             assertGradient(leaf, golden.get(name + ".grad_student_hidden"));

@@ -9,6 +9,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,9 @@ class GkdTest {
     private static Tensor logs(double... probabilities) { return Tensors.of(probabilities, 1, 3).log(); }
 
     private static double loss(double beta, double... teacher) {
-        return new Gkd(beta).compute(new TeacherInputs(logs(STUDENT), logs(teacher), Tensors.of(new double[]{1}), 1))
+        return new Gkd(beta, 0, true)
+                .compute(new TeacherInputs(logs(STUDENT), logs(teacher), Tensors.of(new double[]{1}), 1,
+                        Optional.empty()))
                 .item();
     }
 
@@ -55,8 +58,8 @@ class GkdTest {
     void aStudentLikeItsTeacherHasNothingToLearn(double beta) {
         try (Scope scope = Scope.open()) {
             Tensor scores = Tensors.of(new double[]{2, -1, 0.5, 30, -30, 0}, 2, 3).leaf();
-            Tensor loss = new Gkd(beta).compute(new TeacherInputs(scores.logSoftmax(-1), scores.detach().logSoftmax(-1),
-                    Tensors.full(1, DType.FLOAT64, 2), 2));
+            Tensor loss = new Gkd(beta, 0, true).compute(new TeacherInputs(scores.logSoftmax(-1),
+                    scores.detach().logSoftmax(-1), Tensors.full(1, DType.FLOAT64, 2), 2, Optional.empty()));
             loss.backward();
             assertThat(loss.item()).isCloseTo(0, within(1e-15));
             assertThat(scores.grad().abs().max().item()).isLessThan(1e-15);
@@ -65,10 +68,10 @@ class GkdTest {
 
     @Test
     void nonsenseIsRefused() {
-        assertThatThrownBy(() -> new Gkd(1.5)).hasMessageContaining("beta").hasMessageContaining("1.5");
+        assertThatThrownBy(() -> new Gkd(1.5, 0, true)).hasMessageContaining("beta").hasMessageContaining("1.5");
         try (Scope scope = Scope.open()) {
             assertThatThrownBy(() -> new TeacherInputs(logs(STUDENT), Tensors.of(new double[]{1, 2}, 1, 2),
-                    Tensors.of(new double[]{1}), 1)).hasMessageContaining("the same tokens");
+                    Tensors.of(new double[]{1}), 1, Optional.empty())).hasMessageContaining("the same tokens");
         }
     }
 }

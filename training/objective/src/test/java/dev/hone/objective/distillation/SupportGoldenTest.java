@@ -39,7 +39,7 @@ class SupportGoldenTest {
             Tensor loss = name.startsWith("beta")
                     ? new Gkd(options.get("beta").asDouble(), options.get("top_k").asInt(),
                             options.get("add_tail").asBoolean())
-                            .compute(new TeacherInputs(student, teacher, ones(read), read.length))
+                            .compute(new TeacherInputs(student, teacher, ones(read), read.length, Optional.empty()))
                     : name.startsWith("importance")
                             ? rewarded(golden, options, read, student, teacher, tokens)
                             : known(golden, name, options, read, student, teacher, tokens);

@@ -44,7 +44,7 @@ class PpoGoldenTest {
         JsonNode options = GoldenLosses.json("ppo").get(name).get("options");
         boolean whiten = options.get("whiten_rewards").asBoolean();
         KlEstimator estimator = options.get("kl_estimator").asString().equals("k1") ? KlEstimator.K1 : KlEstimator.K3;
-        Gae gae = new Gae(options.get("gamma").asDouble(), options.get("lam").asDouble(), false, false);
+        Gae gae = new Gae(options.get("gamma").asDouble(), options.get("lam").asDouble(), false, false, false);
         RewardShaping shaping = ConfigReader.record(RewardShaping.class, Map.of());
         try (Fixture golden = GoldenLosses.open("ppo"); Scope scope = Scope.open()) {
             int[] lengths = lengths(golden, "padding_mask");

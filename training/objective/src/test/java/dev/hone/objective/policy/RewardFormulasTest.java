@@ -114,7 +114,7 @@ class RewardFormulasTest {
         RolloutInputs plain = answers(Tensors.of(policy), old, earned);
         CompletionInputs beside = plain.completions().withReference(Tensors.of(reference));
         RolloutInputs tied = new RolloutInputs(beside, plain.behaviour(), plain.advantages(), plain.weights(),
-                Optional.empty(), List.of(), plain.totals(), plain.limit());
+                Optional.empty(), List.of(), plain.totals(), plain.limit(), List.of(beside.count()), Optional.empty());
         Tensor values = Tensors.of(new double[]{partition, partition, partition, 99}); // the first token's alone counts
         return Given.withCritic(tied, values, values, values);
     }
@@ -141,7 +141,8 @@ class RewardFormulasTest {
             RolloutInputs plain = answers(Tensors.of(policy), policy, 0.6, 0.1, -0.2);
             RolloutInputs given = new RolloutInputs(plain.completions().withReference(Tensors.of(reference)),
                     plain.behaviour(), plain.advantages(), plain.weights(), Optional.empty(), List.of(), plain.totals(),
-                    plain.limit());
+                    plain.limit(), List.of(plain.completions().withReference(Tensors.of(reference)).count()),
+                    Optional.empty());
             // the first and the third are as probable as they should be, the second is off by 0.1
             assertThat(new A2po(0.1).compute(given).item()).isCloseTo(0.01 / 3, within(1e-12));
         }

@@ -185,7 +185,8 @@ final class InputTable {
         Tensor values = cells(leaf, rejected, order);
         return new RolloutInputs(completions, old, signs.indexSelect(0, completions.rows()), weights(leaf, order),
                 Optional.of(pick(leaf, third, order)).filter(any -> needs.contains(Need.ENTROPY)),
-                Stream.of(new RolloutInputs.Critic(pick(leaf, rejected, order), values, values.mul(0.7)))
+                Stream.of(new RolloutInputs.Critic(pick(leaf, rejected, order), values, values.mul(0.7),
+                        Optional.empty()))
                         .filter(any -> needs.contains(Need.VALUES)).toList(),
                 new LossDivisors(ROWS, WEIGHTED), 6, List.of(order.length),
                 Optional.of(new RolloutInputs.Taught(old.mul(0.8), old.mul(0).add(1),

@@ -131,8 +131,9 @@ class OnlineObjectivesTest {
             assertThatThrownBy(() -> compute("grpo", Map.of("entropy_coef", 0.1), bare))
                     .hasMessageContaining("ENTROPY");
             assertThatThrownBy(() -> Given.withEntropy(bare, of(1, 2))).hasMessageContaining("entropy");
-            assertThatThrownBy(() -> new RolloutInputs.Critic(of(1, 2), of(1), of(1, 2))).hasMessageContaining(
-                    "old values");
+            assertThatThrownBy(() -> new RolloutInputs.Critic(of(1, 2), of(1), of(1, 2), Optional.empty()))
+                    .hasMessageContaining(
+                            "old values");
         }
     }
 

@@ -38,8 +38,6 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     public static final String CANDIDATES = "candidates";
     public static final String PREFERENCES = "preferences";
 
-    public CompareStage() { this(Optional.empty(), List.of()); }
-
     /** The usual number of rated answers of each model. */
     public static int comparisons(boolean people) { return people ? 60 : 192; }
 

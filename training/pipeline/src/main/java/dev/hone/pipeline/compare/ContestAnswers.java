@@ -82,7 +82,7 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSe
         List<PromptRow> heldOut = heldOut().stream().limit(settings().ratedAnswers()).toList();
         List<Draw> draws = new ArrayList<>();
         for (PromptRow row : withMore(heldOut)) {
-            if (draws.size() < 2 * Collapse.ENOUGH) { draws.add(new Draw(row, 0)); }
+            if (draws.size() < 2 * Collapse.ENOUGH) { draws.add(new Draw(row, 0, false)); }
             draws.add(Draw.delivered(row, 0));
         }
         boolean varies = IntStream.range(0, prompts.size()).anyMatch(model -> !decoding(model).greedy());

@@ -3,7 +3,6 @@ package dev.hone.pipeline.io;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.text.data.RowImages;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -35,10 +34,10 @@ public final class Results implements AutoCloseable {
             if (replaces && !Files.isWritable(given)) { throw new AccessDeniedException(given.toString()); }
             this.file = replaces ? given.toRealPath() : given;
             this.written = replaces ? this.file.resolveSibling("." + this.file.getFileName() + ".tmp") : given;
-            if (file.isPresent()) { RunFiles.createFolder(RunFiles.folderOf(given)); }
+            if (file.isPresent()) { AtomicFiles.createFolder(AtomicFiles.folderOf(given)); }
             this.writer = file.isPresent() ? Optional.of(Files.newBufferedWriter(written)) : Optional.empty();
         } catch (IOException e) {
-            throw RunFiles.unwritable(given, e);
+            throw AtomicFiles.unwritable(given, e);
         }
     }
 
@@ -89,7 +88,7 @@ public final class Results implements AutoCloseable {
                 if (replaces || !existed && empty && !complete) { Files.deleteIfExists(written); }
             }
         } catch (IOException e) {
-            throw RunFiles.unwritable(file, e);
+            throw AtomicFiles.unwritable(file, e);
         }
     }
 
@@ -103,13 +102,13 @@ public final class Results implements AutoCloseable {
 
     /** Replaces a small file atomically. */
     public static void replace(Path file, Object value) {
-        RunFiles.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(value));
+        AtomicFiles.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(value));
     }
 
     /** Replaces a JSON Lines file atomically. All rows must fit the memory. */
     public static void replaceRows(Path file, Stream<Map<String, Object>> rows) {
         String lines = rows.map(row -> JSON.writeValueAsString(row) + "\n").collect(Collectors.joining());
-        RunFiles.replace(file, lines.getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(file, lines.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The content of a small file; empty if it is missing or invalid. */
@@ -128,6 +127,6 @@ public final class Results implements AutoCloseable {
 
     /** The text of a file; empty if it is missing. */
     public static String text(Path file) {
-        return Files.isRegularFile(file) ? new String(RunFiles.read(file), StandardCharsets.UTF_8) : "";
+        return Files.isRegularFile(file) ? new String(AtomicFiles.read(file), StandardCharsets.UTF_8) : "";
     }
 }

@@ -56,13 +56,8 @@ public final class RankProcesses implements AutoCloseable {
      * Trains on this host. If a rank dies, all start again from the last checkpoint.
      *
      * @param method the arguments after {@code hone} that give this configuration
+     * @param output gets the first rank's lines instead of the terminal
      */
-    public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop,
-            Consumer<String> notes) {
-        return run(size, maxRestarts, method, config, stop, notes, Optional.empty());
-    }
-
-    /** @param output gets the first rank's lines instead of the terminal */
     public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop,
             Consumer<String> notes, Optional<PrintStream> output) {
         requireTransport(size);

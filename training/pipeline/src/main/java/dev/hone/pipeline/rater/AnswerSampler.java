@@ -78,8 +78,6 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
      * @param isDelivered whether the model answers with the decoding that its users get
      */
     public record Draw(PromptRow prompt, int sample, boolean isDelivered) {
-        public Draw(PromptRow prompt, int sample) { this(prompt, sample, false); }
-
         public static Draw delivered(PromptRow prompt, int sample) { return new Draw(prompt, sample, true); }
 
         /** The same draw with the prompt in the template of another model. */
@@ -177,12 +175,9 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
             }, Stage.notices(sampler.context)));
         }
 
-        /** One answer for each draw; empty if the stage was stopped. */
-        Optional<List<RewardInput>> answers(List<Draw> draws) { return answers(draws, Double.POSITIVE_INFINITY); }
-
         /**
-         * Answers the first draws, as far as the time allows. Stored answers count with the time that they took, so a
-         * resumed stage ends at the same draw.
+         * Answers the first draws, as far as the time allows; empty if the stage was stopped. Stored answers count with
+         * the time that they took, so a resumed stage ends at the same draw.
          */
         public Optional<List<RewardInput>> answers(List<Draw> draws, double seconds) {
             return Activity.during("sampling " + draws.size() + " answers", () -> sample(draws, seconds));

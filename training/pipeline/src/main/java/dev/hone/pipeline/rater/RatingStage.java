@@ -67,11 +67,9 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
 
         /** @param side 0 for the first answer of the pair, and 1 for the second */
         AnswerSampler.Draw draw(int side, int attempt) {
-            return new AnswerSampler.Draw(prompt, 2 * (TRIES * lap + attempt) + side);
+            return new AnswerSampler.Draw(prompt, 2 * (TRIES * lap + attempt) + side, false);
         }
     }
-
-    public RatingStage() { this(Optional.empty()); }
 
     @Override public String name() { return "rate"; }
 
@@ -198,7 +196,8 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
                 boolean delivered = side == 0 && attempt == 0 && sampler.config().get(Settings.class).deliveredAnswer();
                 Optional<List<RewardInput>> sampled = source.answers(open.stream()
                         .map(i -> slots.get(i).draw(side, number))
-                        .map(draw -> new AnswerSampler.Draw(draw.prompt(), draw.sample(), delivered)).toList());
+                        .map(draw -> new AnswerSampler.Draw(draw.prompt(), draw.sample(), delivered)).toList(),
+                        Double.POSITIVE_INFINITY);
                 if (sampled.isEmpty()) { return Optional.empty(); }
                 Iterator<RewardInput> next = sampled.get().iterator();
                 open.forEach(i -> answers[i] = next.next());

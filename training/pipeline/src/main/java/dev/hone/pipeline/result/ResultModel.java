@@ -13,7 +13,6 @@ import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.ChosenSettings;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.plan.StageNeed;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.settings.RunSettings;
 import tools.jackson.databind.node.ObjectNode;
@@ -68,7 +67,7 @@ public final class ResultModel {
     }
 
     private static void link(Path model, Path out, String name) {
-        new RunFolder(out).put(name, place -> RunFiles.names(model).stream().map(model::resolve)
+        new RunFolder(out).put(name, place -> AtomicFiles.names(model).stream().map(model::resolve)
                 .filter(Files::isRegularFile).forEach(file -> linkFile(file, place.resolve(file.getFileName()))));
         Path linked = out.resolve(name);
         if (!AdapterFolder.isAdapter(linked)) { return; }
@@ -83,7 +82,7 @@ public final class ResultModel {
     private static void remove(Path out, String name) {
         if (!Files.isDirectory(out.resolve(name))) { return; }
         new RunFolder(out).put(name, _ -> {});
-        if (RunFiles.names(out.resolve(name)).isEmpty()) { HubFolder.remove(out.resolve(name)); }
+        if (AtomicFiles.names(out.resolve(name)).isEmpty()) { HubFolder.remove(out.resolve(name)); }
     }
 
     /**
@@ -93,7 +92,7 @@ public final class ResultModel {
     private static void linkFile(Path file, Path target) {
         String name = String.valueOf(file.getFileName());
         if (!WEIGHTS.matcher(name).matches()) {
-            HubFolder.copy(RunFiles.folderOf(file), RunFiles.folderOf(target), name);
+            HubFolder.copy(AtomicFiles.folderOf(file), AtomicFiles.folderOf(target), name);
             return;
         }
         AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file.toRealPath(), target));

@@ -287,7 +287,7 @@ public final class Rlhf {
         replaced.ifPresent(job -> job.write(settings.out()));
         RunFiles.remove(file()); // it comes last, so after a crash the next call writes everything again
         Path kept = settings.out().resolve(DATA);
-        RunFiles.createFolder(kept);
+        AtomicFiles.createFolder(kept);
         Stream.of(StageRows.EARLIER, StageRows.heldOut(StageRows.EARLIER)) // the next round would read stale ones
                 .forEach(rows -> RunFiles.remove(kept.resolve(StageRows.file(rows))));
         for (String name : data.rows().files()) {

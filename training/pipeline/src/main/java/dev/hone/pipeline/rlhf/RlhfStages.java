@@ -54,14 +54,14 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
         if (!settings.demonstrations().isEmpty()) { kinds.put(DEMONSTRATIONS, training(SFT)); }
         if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
         for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
-            if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage()); }
+            if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage(Optional.empty())); }
             if (Rounds.mayImitate(settings, round)) { kinds.put(name(IMITATE, round), training(SFT)); }
             if (settings.trainsRewardModel()) { kinds.put(name(REWARD, round), training(REWARD)); }
             if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
             if (settings.hasGate(!settings.preferences().isEmpty())) { kinds.put(name(GATE, round), new Gate()); }
             kinds.put(name(method.command(), round), training(method.command()));
         }
-        kinds.put(COMPARE, new CompareStage());
+        kinds.put(COMPARE, new CompareStage(Optional.empty(), List.of()));
         return kinds;
     }
 
@@ -211,7 +211,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     private int answerTokens() {
         return named().maxCompletionLength().orElseGet(() -> job.rows().longestAnswer() == 0
                 ? RlhfChoice.ANSWER_TOKENS.count()
-                : new RlhfStage.Policy(job.rows().longestAnswer()).completionLength());
+                : new RlhfStage.Policy(job.rows().longestAnswer(), OptionalInt.empty()).completionLength());
     }
 
     /** Adds a file of the rating stages in these rounds to a key. */

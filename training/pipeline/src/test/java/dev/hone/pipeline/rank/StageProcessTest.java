@@ -57,7 +57,7 @@ class StageProcessTest {
 
     @Test
     void aStageWithAFunctionStaysInItsProgram() {
-        assertThat(List.of(new Gate(), new RatingStage())).allMatch(StageProcess::supports);
+        assertThat(List.of(new Gate(), new RatingStage(Optional.empty()))).allMatch(StageProcess::supports);
         assertThat(StageProcess.supports(new RatingStage(Optional.of(_ -> Score.of(1))))).isFalse();
     }
 }

@@ -49,7 +49,7 @@ class RatedRunTest {
                 List.of(data.resolve("prompts-held-out.jsonl")), "chat_template", "none", "max_completion_length", 3,
                 "keep_truncated", true, "dtype", "fp32");
         values.putAll(flags);
-        RatingStage stage = new RatingStage();
+        RatingStage stage = new RatingStage(Optional.empty());
         return stage.perform(stage.reader().bind(values, "test"),
                 new TrainingJob.RunContext(List.of(), new PrintStream(OutputStream.nullOutputStream()), () -> false))
                 .finished();

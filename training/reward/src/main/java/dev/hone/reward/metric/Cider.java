@@ -8,6 +8,7 @@ import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
+import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
@@ -42,7 +43,7 @@ public final class Cider {
                 try (RowReader rows = DataFiles.open(file, false)) {
                     for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) {
                         String text = row.get().texts(List.of(fact)).get(fact);
-                        if (text != null) { references.add(References.texts(text)); }
+                        if (text != null) { references.add(ExpectedAnswer.texts(text)); }
                     }
                 }
             }

@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.TryParse;
-import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.text.data.ExpectedAnswer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -74,7 +74,7 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
                 .orElseThrow(() -> new IllegalArgumentException("the row has no " + name + " to compare with"));
         List<String> texts = new ArrayList<>(given.contains("\"final_sentence\"")
                 ? json(columns, name).valueStream().map(each -> each.path("final_sentence").asString("")).toList()
-                : References.texts(given));
+                : ExpectedAnswer.texts(given));
         while (texts.size() < REFERENCES) { texts.add("<null>"); }
         return List.copyOf(texts);
     }

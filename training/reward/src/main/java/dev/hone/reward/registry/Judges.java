@@ -109,7 +109,7 @@ public record Judges(Path cache, Consumer<String> notes) {
         List<String> files = judge.settings().testData();
         if (files.isEmpty()) { return; }
         notes.accept("testing the judge on " + String.join(", ", files));
-        new Labeller(judge).test(Dataset.readAny(files, ReadOptions.defaults()).samples())
+        new Labeller(NamedReward.of("judge", judge)).test(Dataset.readAny(files, ReadOptions.defaults()).samples())
                 .forEach(notice -> notice.sendTo(notes));
     }
 }

@@ -78,11 +78,8 @@ public final class RewardRules {
      * @param weight factor in the sum
      */
     public record Chosen(String name, Record settings, double weight) {
-        /** Opens the reward. Resources are added to {@code owned}, which the caller closes. */
-        public NamedReward open(List<AutoCloseable> owned) { return open(owned, Optional.empty()); }
-
         /**
-         * Like {@link #open(List)}.
+         * Opens the reward. Resources are added to {@code owned}, which the caller closes.
          *
          * @param policy a model in memory that outlives the reward
          */

@@ -12,6 +12,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.AnswerGrader.Grade;
+import dev.hone.reward.answer.FinalAnswer;
 import dev.hone.reward.metric.NGrams;
 import dev.hone.reward.metric.Scripts;
 import dev.hone.text.template.ReplyFormat;
@@ -58,7 +59,7 @@ public final class AnswerRules {
         }
 
         private String plain(String given) {
-            String text = marked ? Answers.marked(given).map(ExactMatch::withoutPeriod).orElse(given) : given;
+            String text = marked ? FinalAnswer.marked(given).map(ExactMatch::withoutPeriod).orElse(given) : given;
             String words = String.join(" ", NGrams.words(text));
             return ignoreCase ? words.toLowerCase(Locale.ROOT) : words;
         }

@@ -16,6 +16,7 @@ import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
@@ -232,7 +233,7 @@ class ModelRewardTest {
         try (Decoder policy = Decoder.load(base, DType.FLOAT32, Device.CPU)) {
             ModelReward.Settings settings = (ModelReward.Settings) RewardRules
                     .parse(List.of("model(path='" + model + "', dtype=auto, device=cpu)")).getFirst().settings();
-            Models.Resident resident = new Models.Resident(policy, base);
+            Models.Resident resident = new Models.Resident(policy, base, Quantisation.NONE);
             Adapter trained = Adapter.fresh(policy, LoraSpec.allLinear(2, 2), base.toString(), 2);
             try (ModelReward reward = settings.open(resident)) {
                 Decoder judge = (Decoder) reward.model().backbone();
@@ -250,7 +251,8 @@ class ModelRewardTest {
 
     private void saveAs(int labels, ScoreMeaning meaning) {
         try (RewardModel made = RewardModel.start(Golden.path("runs", "init"),
-                new HeadOptions(labels, Optional.empty(), OptionalInt.empty(), Optional.of(meaning), 3), DType.FLOAT32,
+                new HeadOptions(labels, Optional.empty(), OptionalInt.empty(), Optional.of(meaning), 3, false),
+                DType.FLOAT32,
                 Device.CPU)) {
             ModelFolder.save(made, model, ModelFolder.Format.of(DType.FLOAT32));
         }

@@ -10,7 +10,7 @@ public final class Rule {
 
     /** The reward that a text of a configuration chooses. */
     public static RewardFunction of(String text) {
-        return RewardRules.parse(List.of(text)).getFirst().open(new ArrayList<>()).function();
+        return RewardRules.parse(List.of(text)).getFirst().open(new ArrayList<>(), Optional.empty()).function();
     }
 
     public static double score(String rule, String completion) { return of(rule).score(input(completion)).total(); }

@@ -2,6 +2,7 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.ScoreSummary;
 import dev.hone.eval.benchmark.Item.Choice;
@@ -28,7 +29,6 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.ModelSettings;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -332,7 +332,7 @@ public final class Benchmark {
             json.putPOJO("loss_by_position", now.positions().means());
             json.putPOJO("texts_by_position", now.positions().texts());
         }
-        RunFiles.replace(out.resolve("benchmark.json"), CheckpointJson.bytes(json));
+        AtomicFiles.replace(out.resolve("benchmark.json"), CheckpointJson.bytes(json));
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < items.size(); i++) {
             int place = i;
@@ -350,6 +350,6 @@ public final class Benchmark {
             before.ifPresent(other -> row.put("answer_before", other.answers().get(place)));
             lines.append(row).append('\n');
         }
-        RunFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

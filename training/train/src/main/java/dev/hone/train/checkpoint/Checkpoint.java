@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.tensor.safetensors.TensorInfo;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.Tensor;
@@ -169,7 +170,7 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
         try {
             return Files.readAllBytes(file);
         } catch (IOException failure) {
-            throw new CheckpointException(RunFiles.unreadable(file, failure));
+            throw new CheckpointException(AtomicFiles.unreadable(file, failure));
         }
     }
 

@@ -67,14 +67,14 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
             if (RunFiles.step(name).isPresent()) { return Optional.of(name); }
             warn(file + " is ignored: it does not name a checkpoint.");
         } catch (IOException failure) {
-            warn(String.valueOf(RunFiles.unreadable(file, failure).getMessage()));
+            warn(String.valueOf(AtomicFiles.unreadable(file, failure).getMessage()));
         }
         return Optional.empty();
     }
 
     /** Writes the name of a checkpoint to the file {@code best}. */
     void point(long step) {
-        RunFiles.replace(folder.resolve(BEST), (RunFiles.checkpoint(step) + "\n").getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(folder.resolve(BEST), (RunFiles.checkpoint(step) + "\n").getBytes(StandardCharsets.UTF_8));
         AtomicFiles.syncFolder(folder);
     }
 
@@ -103,7 +103,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     private List<String> names() {
         try {
-            return Files.isDirectory(folder) ? RunFiles.names(folder) : List.of();
+            return Files.isDirectory(folder) ? AtomicFiles.names(folder) : List.of();
         } catch (UncheckedIOException failure) {
             throw new CheckpointException(failure);
         }

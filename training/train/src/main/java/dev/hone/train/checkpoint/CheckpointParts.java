@@ -55,7 +55,7 @@ record CheckpointParts(Collective ranks) {
                 AtomicFiles.rename(aside.resolve(file.name()), staging.resolve(file.name()));
                 RunFiles.removeTree(aside);
             } catch (IOException e) {
-                throw RunFiles.unreadable(aside.resolve(file.name()), e);
+                throw AtomicFiles.unreadable(aside.resolve(file.name()), e);
             }
             files.add(file);
         }

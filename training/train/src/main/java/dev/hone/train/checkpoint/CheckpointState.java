@@ -30,11 +30,6 @@ public record CheckpointState(long step, long tokens, double epoch, OptionalDoub
         values = asRead(Objects.requireNonNull(values, "no values"));
     }
 
-    /** Creates a state without evaluation metrics. */
-    public CheckpointState(long step, long tokens, double epoch, Map<String, Object> values) {
-        this(step, tokens, epoch, OptionalDouble.empty(), OptionalDouble.empty(), values);
-    }
-
     /** Returns whether this step has the best metric so far, for metrics to minimize as well as to maximize. */
     public boolean isBest() {
         return metric.isPresent() && bestMetric.isPresent() && metric.getAsDouble() == bestMetric.getAsDouble();

@@ -1,6 +1,8 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Sha256;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
@@ -66,6 +68,20 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
+     * Opens a folder for writing. Creates it if it is missing and removes incomplete files of killed processes. Of
+     * several ranks that share the optimizer state, the first one calls this. Each rank saves its part at the same
+     * time.
+     *
+     * @param folder output folder of the run
+     * @param keepLast number of newest checkpoints to keep, at least 1; the best one is kept in addition
+     * @param warnings receives problems that do not stop a save, also from the background thread
+     * @throws CheckpointException if the folder is not writable
+     */
+    public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, Collective ranks) {
+        return open(folder, keepLast, warnings, SafetensorsWriter::write, new CheckpointParts(ranks));
+    }
+
+    /**
      * Opens a folder for writing. Creates it if it is missing and removes incomplete files of killed processes.
      *
      * @param folder output folder of the run
@@ -73,18 +89,6 @@ public final class CheckpointStore implements AutoCloseable {
      * @param warnings receives problems that do not stop a save, also from the background thread
      * @throws CheckpointException if the folder is not writable
      */
-    public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings) {
-        return open(folder, keepLast, warnings, Collective.ALONE);
-    }
-
-    /**
-     * Like {@link #open(Path, int, Consumer)}, for the first of several ranks that share the optimizer state. Each rank
-     * saves its part at the same time.
-     */
-    public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, Collective ranks) {
-        return open(folder, keepLast, warnings, SafetensorsWriter::write, new CheckpointParts(ranks));
-    }
-
     static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, TensorFiles tensorFiles) {
         return open(folder, keepLast, warnings, tensorFiles, CheckpointParts.NONE);
     }
@@ -95,7 +99,7 @@ public final class CheckpointStore implements AutoCloseable {
             throw new IllegalArgumentException("found keepLast " + keepLast + ", expected at least 1");
         }
         try {
-            RunFiles.createFolder(folder);
+            AtomicFiles.createFolder(folder);
             new RunFolder(folder).clearLeftovers(warnings);
         } catch (UncheckedIOException unwritable) {
             throw new CheckpointException(unwritable);
@@ -241,12 +245,12 @@ public final class CheckpointStore implements AutoCloseable {
 
     private static Checkpoint.Entry small(Path staging, String name, byte[] bytes) {
         RunFiles.write(staging.resolve(name), bytes);
-        return new Checkpoint.Entry(name, bytes.length, FileDigest.sha256(bytes));
+        return new Checkpoint.Entry(name, bytes.length, Sha256.hex(bytes));
     }
 
     static String describeFailure(Path target, Throwable e) {
         String message = switch (e) {
-            case IOException io -> RunFiles.unwritable(target, io).getMessage();
+            case IOException io -> AtomicFiles.unwritable(target, io).getMessage();
             case UncheckedIOException io -> io.getMessage();
             case SafetensorsException file -> file.getMessage();
             default -> e.toString();

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
 
 /**
@@ -18,17 +19,12 @@ public record FileDigest(String path, long bytes, String sha256) {
      */
     public static FileDigest of(Path path) {
         try (InputStream raw = Files.newInputStream(path);
-                DigestInputStream digested = new DigestInputStream(raw, newSha256())) {
+                DigestInputStream digested = new DigestInputStream(raw, Sha256.newDigest())) {
             long bytes = digested.transferTo(OutputStream.nullOutputStream());
             return new FileDigest(path.toString(), bytes,
                     HexFormat.of().formatHex(digested.getMessageDigest().digest()));
         } catch (IOException failure) {
-            throw RunFiles.unreadable(path, failure);
+            throw AtomicFiles.unreadable(path, failure);
         }
     }
-
-    /** Returns the SHA-256 of a byte array in lower-case hexadecimal digits. */
-    public static String sha256(byte[] content) { return Sha256.hex(content); }
-
-    public static MessageDigest newSha256() { return Sha256.newDigest(); }
 }

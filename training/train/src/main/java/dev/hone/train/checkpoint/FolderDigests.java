@@ -1,6 +1,8 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 
@@ -37,8 +39,8 @@ public final class FolderDigests {
     public static String fileChecksum(Path file) { return digests(file, false).checksums(); }
 
     private static String combine(Path folder, Function<Path, String> ofFile) {
-        return FileDigest.sha256(
-                files(folder).stream().map(ofFile).collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+        return Sha256
+                .hex(files(folder).stream().map(ofFile).collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
     }
 
     private static List<Path> files(Path folder) {
@@ -62,12 +64,12 @@ public final class FolderDigests {
             if (found.size() >= LARGE_BYTES) { OF_LARGE_FILES.put(version, read); }
             return read;
         } catch (IOException failure) {
-            throw RunFiles.unreadable(file, failure);
+            throw AtomicFiles.unreadable(file, failure);
         }
     }
 
     private static Digests read(Path file, boolean withSha256) throws IOException {
-        MessageDigest sha256 = FileDigest.newSha256();
+        MessageDigest sha256 = Sha256.newDigest();
         CRC32C checksum = new CRC32C();
         StringBuilder checksums = new StringBuilder();
         byte[] chunk = new byte[CHUNK_BYTES];

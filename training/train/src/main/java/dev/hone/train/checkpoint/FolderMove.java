@@ -21,7 +21,7 @@ record FolderMove(Path target) {
 
     /** The moves that have a journal in a folder. */
     static List<FolderMove> pendingIn(Path folder) {
-        return RunFiles.names(folder).stream().map(JOURNAL::matcher).filter(Matcher::matches)
+        return AtomicFiles.names(folder).stream().map(JOURNAL::matcher).filter(Matcher::matches)
                 .map(name -> new FolderMove(folder.resolve(name.group(1)))).toList();
     }
 
@@ -31,7 +31,7 @@ record FolderMove(Path target) {
 
     /** Moves the files of a complete folder next to the target into the target. The user's files there stay. */
     void replaceWith(Path source) throws IOException {
-        begin(Stream.concat(Stream.of(String.valueOf(source.getFileName())), RunFiles.names(source).stream()));
+        begin(Stream.concat(Stream.of(String.valueOf(source.getFileName())), AtomicFiles.names(source).stream()));
         finish();
     }
 
@@ -43,7 +43,7 @@ record FolderMove(Path target) {
     private void begin(Stream<String> lines) throws IOException {
         Files.write(journal(), Stream.concat(lines, Stream.of(END)).toList());
         AtomicFiles.sync(journal());
-        AtomicFiles.syncFolder(RunFiles.folderOf(target));
+        AtomicFiles.syncFolder(AtomicFiles.folderOf(target));
     }
 
     /** Does the remaining work. A journal without its last line has changed nothing yet. */
@@ -60,7 +60,7 @@ record FolderMove(Path target) {
     }
 
     private void moveFiles(Path source, List<String> all) throws IOException {
-        List<String> remaining = RunFiles.names(source).stream().sorted(INDEXES_LAST).toList();
+        List<String> remaining = AtomicFiles.names(source).stream().sorted(INDEXES_LAST).toList();
         Files.createDirectories(target);
         remove(name -> remaining.contains(name) || ModelFolder.isPart(name) && !all.contains(name));
         for (String name : remaining) { AtomicFiles.rename(source.resolve(name), target.resolve(name)); }
@@ -69,7 +69,8 @@ record FolderMove(Path target) {
     }
 
     private void remove(Predicate<String> selected) throws IOException {
-        for (String name : RunFiles.names(target).stream().filter(selected).sorted(INDEXES_LAST.reversed()).toList()) {
+        for (String name : AtomicFiles.names(target).stream().filter(selected).sorted(INDEXES_LAST.reversed())
+                .toList()) {
             RunFiles.removeTree(target.resolve(name));
         }
     }

@@ -18,7 +18,7 @@ record FolderTrial(Path root) {
 
     /** Removes the trials of killed processes. */
     void clearLeftovers() {
-        for (String name : RunFiles.names(root)) {
+        for (String name : AtomicFiles.names(root)) {
             try {
                 if (name.matches("\\" + PREFIX + "[0-9a-f-]{36}")) { RunFiles.removeTree(root.resolve(name)); }
             } catch (IOException | UncheckedIOException inUse) {

@@ -92,7 +92,7 @@ public final class OutFolder implements AutoCloseable {
 
     /** @throws ConfigException unless the folder is new or empty */
     public static void requireEmpty(Path root) {
-        new Checks().require(!Files.exists(root) || Files.isDirectory(root) && RunFiles.names(root).isEmpty(), "out",
+        new Checks().require(!Files.exists(root) || Files.isDirectory(root) && AtomicFiles.names(root).isEmpty(), "out",
                 root, "an empty folder or a new one", "Existing files would be overwritten.").done();
     }
 
@@ -108,14 +108,14 @@ public final class OutFolder implements AutoCloseable {
                 || Files.exists(files.getFirst()) && !Files.isRegularFile(files.getFirst())) {
             return claim;
         }
-        Path folder = RunFiles.folderOf(files.getFirst());
+        Path folder = AtomicFiles.folderOf(files.getFirst());
         Path list = folder.resolve("." + files.getFirst().getFileName() + LIST);
         Set<String> listed = lines(list);
         if (!listed.contains(ALL)) {
             refuse(folder, files.stream().filter(file -> !stamp(file).allMatch(listed::contains))
                     .map(file -> String.valueOf(file.getFileName())).toList());
         }
-        RunFiles.createFolder(folder);
+        AtomicFiles.createFolder(folder);
         writeIfPossible(list, Set.of(ALL));
         claim.releases.push(() -> writeIfPossible(list, files.stream().flatMap(OutFolder::stamp).toList()));
         return claim;
@@ -166,7 +166,7 @@ public final class OutFolder implements AutoCloseable {
         Set<String> before = lines(list);
         if (nested && before.contains(line(kind, ALL))) { return; } // the outer claim lists the files
         Set<String> found = kind.in(root);
-        RunFiles.replace(list, bytes(Stream.concat(before.stream(), Stream.of(line(kind, ALL))).toList()));
+        AtomicFiles.replace(list, bytes(Stream.concat(before.stream(), Stream.of(line(kind, ALL))).toList()));
         releases.push(() -> {
             Set<String> lines = lines(list);
             Set<String> files = kind.in(root);
@@ -183,7 +183,7 @@ public final class OutFolder implements AutoCloseable {
 
     private static Set<String> lines(Path list) {
         return Files.isRegularFile(list)
-                ? new String(RunFiles.read(list), StandardCharsets.UTF_8).lines()
+                ? new String(AtomicFiles.read(list), StandardCharsets.UTF_8).lines()
                         .collect(Collectors.toCollection(TreeSet::new))
                 : new TreeSet<>();
     }
@@ -198,7 +198,7 @@ public final class OutFolder implements AutoCloseable {
             if (lines.isEmpty()) {
                 RunFiles.remove(file);
             } else {
-                RunFiles.replace(file, bytes(lines));
+                AtomicFiles.replace(file, bytes(lines));
             }
         } catch (UncheckedIOException fullDisk) {
             // The command reports its own files. The list stays as after a kill.

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Described;
 import dev.hone.config.Problem;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
@@ -99,7 +100,7 @@ public final class ReadFiles {
     /** Returns a model folder and its files, and also the base model if the folder contains an adapter. */
     private static Stream<Path> model(Path given) {
         if (!Files.isDirectory(given)) { return Stream.of(given); }
-        Stream<Path> files = Stream.concat(Stream.of(given), RunFiles.names(given).stream()
+        Stream<Path> files = Stream.concat(Stream.of(given), AtomicFiles.names(given).stream()
                 .filter(ModelFolder::isPart).map(given::resolve));
         try {
             return AdapterFolder.isAdapter(given)

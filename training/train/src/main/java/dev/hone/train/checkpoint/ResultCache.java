@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
@@ -146,13 +147,13 @@ public final class ResultCache extends ScoreCache {
     }
 
     private static String digest(Vocabulary vocabulary) {
-        return FileDigest.sha256(IntStream.range(0, vocabulary.size())
+        return Sha256.hex(IntStream.range(0, vocabulary.size())
                 .mapToObj(id -> vocabulary.token(id).orElse("") + (vocabulary.isSpecial(id) ? '\1' : '\0'))
                 .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
     }
 
     private static String key(String form, int[] ids) {
-        MessageDigest digest = FileDigest.newSha256();
+        MessageDigest digest = Sha256.newDigest();
         digest.update((form + " " + Arrays.toString(ids)).getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().formatHex(digest.digest(), 0, KEY_BYTES);
     }

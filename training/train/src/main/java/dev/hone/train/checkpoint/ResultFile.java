@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.rollout.Rollout;
 
 /**
@@ -50,6 +51,6 @@ record ResultFile(Path path) {
     }
 
     private static String withChecksum(String content) {
-        return FileDigest.sha256(content.getBytes(StandardCharsets.ISO_8859_1)) + " " + content;
+        return Sha256.hex(content.getBytes(StandardCharsets.ISO_8859_1)) + " " + content;
     }
 }

@@ -51,9 +51,6 @@ public final class RunFiles {
         return matcher.matches() && matcher.group(3).equals("old") ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    /** Replaces a file atomically: readers see either the old or the new content. */
-    public static void replace(Path path, byte[] content) { AtomicFiles.replace(path, content); }
-
     /** Deletes a file if it exists. */
     public static void remove(Path file) { AtomicFiles.writing(file, () -> Files.deleteIfExists(file)); }
 
@@ -117,7 +114,7 @@ public final class RunFiles {
             if (replaces) { AtomicFiles.rename(former, target); }
             throw e;
         }
-        AtomicFiles.syncFolder(folderOf(target));
+        AtomicFiles.syncFolder(AtomicFiles.folderOf(target));
         try {
             if (replaces) { settle(former); }
         } catch (IOException ignored) {
@@ -137,7 +134,7 @@ public final class RunFiles {
                 AtomicFiles.rename(aside, target);
                 return;
             }
-            for (String name : names(aside)) {
+            for (String name : AtomicFiles.names(aside)) {
                 if (!ModelFolder.isPart(name) && !Files.exists(target.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
                     AtomicFiles.rename(aside.resolve(name), target.resolve(name));
                 }
@@ -166,11 +163,6 @@ public final class RunFiles {
         }
     }
 
-    public static byte[] read(Path file) { return AtomicFiles.read(file); }
-
-    /** Returns the names of the files and folders in a folder. */
-    public static List<String> names(Path folder) { return AtomicFiles.names(folder); }
-
     /**
      * Returns the free bytes on the folder's disk, or {@code Long.MAX_VALUE} if the file system does not report them.
      */
@@ -181,17 +173,5 @@ public final class RunFiles {
         } catch (IOException unknown) {
             return Long.MAX_VALUE;
         }
-    }
-
-    public static void createFolder(Path folder) { AtomicFiles.createFolder(folder); }
-
-    public static Path folderOf(Path path) { return AtomicFiles.folderOf(path); }
-
-    public static UncheckedIOException unwritable(Path path, IOException cause) {
-        return AtomicFiles.unwritable(path, cause);
-    }
-
-    public static UncheckedIOException unreadable(Path path, IOException cause) {
-        return AtomicFiles.unreadable(path, cause);
     }
 }

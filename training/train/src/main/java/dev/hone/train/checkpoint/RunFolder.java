@@ -36,7 +36,7 @@ public record RunFolder(Path root) {
      * @throws java.io.UncheckedIOException if the folder cannot be created or written
      */
     public static RunFolder open(Path root) {
-        RunFiles.createFolder(root);
+        AtomicFiles.createFolder(root);
         new FolderTrial(root).run();
         return new RunFolder(root);
     }
@@ -61,7 +61,7 @@ public record RunFolder(Path root) {
                         "a folder that all ranks share, because " + reason, root, remedy);
             }
         } catch (IOException e) {
-            throw RunFiles.unwritable(root, e);
+            throw AtomicFiles.unwritable(root, e);
         }
     }
 
@@ -129,7 +129,7 @@ public record RunFolder(Path root) {
     /** Returns the folders that contain a model of this run. */
     public List<Path> finished() {
         return models().stream().filter(folder -> Files.isDirectory(folder) && !isEarlier(folder))
-                .filter(folder -> RunFiles.names(folder).stream().anyMatch(ModelFolder::isPart)).toList();
+                .filter(folder -> AtomicFiles.names(folder).stream().anyMatch(ModelFolder::isPart)).toList();
     }
 
     /** Whether a model is that of an overwritten run, which stays until this run has saved its own. */
@@ -155,11 +155,11 @@ public record RunFolder(Path root) {
     /** Lets a writer fill a temporary folder, and returns the content of its files by name. */
     public Map<String, byte[]> capture(Consumer<Path> writer) {
         Path staging = RunFiles.temporary(root.resolve("model"));
-        RunFiles.createFolder(staging);
+        AtomicFiles.createFolder(staging);
         try {
             writer.accept(staging);
             Map<String, byte[]> files = new TreeMap<>();
-            RunFiles.names(staging).forEach(name -> files.put(name, RunFiles.read(staging.resolve(name))));
+            AtomicFiles.names(staging).forEach(name -> files.put(name, AtomicFiles.read(staging.resolve(name))));
             return files;
         } finally {
             HubFolder.remove(staging);
@@ -196,7 +196,7 @@ public record RunFolder(Path root) {
 
     private static void remove(Path folder, Predicate<String> selected) throws IOException {
         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
-        for (String name : RunFiles.names(folder).stream().filter(selected).sorted().toList()) {
+        for (String name : AtomicFiles.names(folder).stream().filter(selected).sorted().toList()) {
             Files.deleteIfExists(folder.resolve(name));
         }
         try {
@@ -208,7 +208,7 @@ public record RunFolder(Path root) {
 
     private static List<Path> folders(Path folder) {
         return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-                ? RunFiles.names(folder).stream().filter(name -> name.matches(DIGEST)).map(folder::resolve).toList()
+                ? AtomicFiles.names(folder).stream().filter(name -> name.matches(DIGEST)).map(folder::resolve).toList()
                 : List.of();
     }
 
@@ -220,20 +220,20 @@ public record RunFolder(Path root) {
         FolderMove.pendingIn(root).forEach(move -> AtomicFiles.writing(move.target(), move::finish));
         new FolderTrial(root).clearLeftovers();
         try {
-            for (String name : RunFiles.names(root)) {
+            for (String name : AtomicFiles.names(root)) {
                 Path leftover = root.resolve(name);
                 if (RunFiles.aside(name) && Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)) {
                     RunFiles.settle(leftover);
                 }
             }
             for (Path file : files()) { Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".tmp")); }
-            for (String name : RunFiles.names(root)) {
+            for (String name : AtomicFiles.names(root)) {
                 if (name.matches("(optimizer-state|activations)\\.mapped(\\.\\d+)?")) {
                     Files.deleteIfExists(root.resolve(name)); // one file per rank
                 }
             }
             for (Path cache : folders(reference())) {
-                for (String name : RunFiles.names(cache)) {
+                for (String name : AtomicFiles.names(cache)) {
                     if (name.matches(KEPT + "(\\..*)?\\.tmp")) { Files.deleteIfExists(cache.resolve(name)); }
                 }
             }

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.hub.Hub;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
@@ -48,7 +49,7 @@ final class WeightDigests {
     static String of(Path folder, Backbone like) { return digest(base(folder, like), ""); }
 
     private static String digest(String base, String changes) {
-        return FileDigest.sha256((base + " " + changes).getBytes(StandardCharsets.UTF_8));
+        return Sha256.hex((base + " " + changes).getBytes(StandardCharsets.UTF_8));
     }
 
     private boolean isTrained(Model model) { return trained.equals(Optional.of(model.backbone())); }
@@ -81,7 +82,7 @@ final class WeightDigests {
         boolean costly = !model.backbone().device().isCpu()
                 && values.stream().mapToLong(Tensor::residentBytes).sum() > MOST_COPIED;
         if (costly || !model.backbone().sharded().isEmpty()) { return Optional.empty(); }
-        return Optional.of(adapter.map(each -> FileDigest.sha256(each.configFile())).orElse("")
+        return Optional.of(adapter.map(each -> Sha256.hex(each.configFile())).orElse("")
                 + values.stream().map(WeightDigests::checksum).collect(Collectors.joining(" ")));
     }
 

@@ -18,8 +18,6 @@ public sealed interface RlhfStage {
      * @param completions the most that the steps may sample; empty for no limit
      */
     record Policy(int longestAnswer, OptionalInt completions) implements RlhfStage {
-        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty()); }
-
         public int completionLength() {
             return 16 * (int) Math.ceil(RlhfChoice.ANSWER_ROOM.number() * (longestAnswer + 1) / 16);
         }

@@ -48,10 +48,6 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     /** This much more repetition than usual counts as one unit of {@link #excess}. */
     private static final double REPETITION_UNIT = 0.1;
 
-    public AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
-        this(shortest, longest, repetition, copies, excerpts, Optional.empty(), false);
-    }
-
     public AnswerRange withPenaltyForCopies() {
         return new AnswerRange(shortest, longest, repetition, copies, excerpts, calls, false);
     }
@@ -69,7 +65,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     public static AnswerRange of(List<String> answers) {
         return new AnswerRange((int) quantile(answers, AnswerRange::length, TAIL) / 2,
                 (int) Math.max(1, quantile(answers, AnswerRange::length, 1 - TAIL)),
-                Math.ceil(1000 * quantile(answers, AnswerRange::repetition, 1 - TAIL)) / 1000, 1, 1);
+                Math.ceil(1000 * quantile(answers, AnswerRange::repetition, 1 - TAIL)) / 1000, 1, 1, Optional.empty(),
+                false);
     }
 
     /** Also measures the copying. */
@@ -77,7 +74,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         AnswerRange range = of(answers.stream().map(SpoiledAnswers.Answer::text).toList());
         long excerpts = answers.stream().filter(answer -> Copying.isExcerpt(answer.prompt(), answer.text())).count();
         return new AnswerRange(range.shortest, range.longest, range.repetition,
-                Math.ceil(100 * Copying.share(answers)) / 100, Math.ceil(100.0 * excerpts / answers.size()) / 100);
+                Math.ceil(100 * Copying.share(answers)) / 100, Math.ceil(100.0 * excerpts / answers.size()) / 100,
+                Optional.empty(), false);
     }
 
     private static double quantile(List<String> answers, ToDoubleFunction<String> measure, double share) {

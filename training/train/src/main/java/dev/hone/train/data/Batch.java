@@ -25,11 +25,6 @@ import dev.hone.train.optim.GradientSum;
  */
 public record Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics,
         Collective ranks, Collective context, GradientSum gradients, PrefixSharing sharing) {
-    /** A batch without metrics, for one rank. */
-    public Batch(List<List<Example>> microbatches, double epoch, List<String> names) {
-        this(microbatches, epoch, names, Map.of());
-    }
-
     /** A batch for one rank. */
     public Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics) {
         this(microbatches, epoch, names, metrics, Collective.ALONE, Collective.ALONE, GradientSum.NONE,

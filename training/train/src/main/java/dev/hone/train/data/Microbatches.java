@@ -12,9 +12,6 @@ import dev.hone.train.checkpoint.RecordBytes;
  * @param ranks that share the rows
  */
 public record Microbatches(int tokens, Collective ranks) {
-    /** For one rank. */
-    public Microbatches(int tokens) { this(tokens, Collective.ALONE); }
-
     /**
      * Computes a result for each row, in their order. Every rank gets all results.
      *

@@ -13,6 +13,7 @@ import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 import dev.hone.train.spoiled.SpoiledPairs;
+import java.util.Optional;
 
 /** Finds the {@link AnswerRange} that contains nine in ten of the preferred answers of each kind. */
 public final class PreferredAnswers {
@@ -92,7 +93,7 @@ public final class PreferredAnswers {
         for (int tail = allowed;; tail--) {
             int last = all.size() - 1 - tail;
             AnswerRange range = new AnswerRange(lengths[tail] / 2, Math.max(1, lengths[last]),
-                    Math.ceil(1000 * repetitions[last]) / 1000, 1, 1);
+                    Math.ceil(1000 * repetitions[last]) / 1000, 1, 1, Optional.empty(), false);
             long outside = all.stream().filter(each -> each.length < range.shortest() || each.length > range.longest()
                     || each.repetition > range.repetition() || each.copies).count();
             if (outside <= allowed || tail == 0) { return range; }

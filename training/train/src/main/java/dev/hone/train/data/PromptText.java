@@ -3,6 +3,7 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelSpec;
@@ -23,7 +24,6 @@ import dev.hone.text.encode.Truncation;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 
@@ -153,7 +153,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
 
     /** A digest of the prompts and their fields. */
     public static String digest(List<PromptRow> rows) {
-        MessageDigest digest = FileDigest.newSha256();
+        MessageDigest digest = Sha256.newDigest();
         for (PromptRow row : rows) {
             StringBuilder text = new StringBuilder();
             for (int id : row.ids()) { text.append(id).append(' '); }

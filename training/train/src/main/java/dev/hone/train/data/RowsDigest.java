@@ -1,9 +1,9 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
-import dev.hone.train.checkpoint.FileDigest;
 
 /** A short text that identifies rows of tokens. It changes with ids, weights, sequence boundaries and labels. */
 public final class RowsDigest {
@@ -13,7 +13,7 @@ public final class RowsDigest {
 
     /** The number of rows and the start of the SHA-256 digest: {@code 7,473 rows (sha256 0123456789abcdef)}. */
     public static String of(List<Example> rows) {
-        MessageDigest digest = FileDigest.newSha256();
+        MessageDigest digest = Sha256.newDigest();
         for (Example unit : rows) {
             digest.update(bytes(unit.packed()));
             digest.update(labels(unit).getBytes(StandardCharsets.UTF_8));
@@ -32,7 +32,7 @@ public final class RowsDigest {
     }
 
     /** The digest of a row without its labels. */
-    public static byte[] sha256(Packed row) { return FileDigest.newSha256().digest(bytes(row)); }
+    public static byte[] sha256(Packed row) { return Sha256.newDigest().digest(bytes(row)); }
 
     private static byte[] bytes(Packed row) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * (2 + row.starts().length + 2 * row.sequences() + 2 * row.tokens()));

@@ -6,6 +6,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.Shape;
@@ -56,7 +57,8 @@ final class TokenStreams {
                 rows.add(Sample.document(tokenizer.decode(ids(origin))).at(origin));
             }
         }
-        return new Dataset(rows, new Schema(Shape.TEXT, Map.of("text", "a stream of tokens"), List.of()),
+        return new Dataset(rows,
+                new Schema(Shape.TEXT, Map.of("text", "a stream of tokens"), List.of(), DialogueFormat.NONE, List.of()),
                 Dataset.Skipped.none());
     }
 

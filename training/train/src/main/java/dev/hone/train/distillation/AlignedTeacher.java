@@ -216,10 +216,6 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
      */
     record CommonTokens(int[] student, int[] teacher, int[] studentRest, int[] teacherRest, Set<Integer> special,
             Optional<Projection> projection) {
-        CommonTokens(int[] student, int[] teacher, int[] studentRest, int[] teacherRest, Set<Integer> special) {
-            this(student, teacher, studentRest, teacherRest, special, Optional.empty());
-        }
-
         /**
          * A copy with the token pairs of a map.
          *
@@ -228,7 +224,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
          */
         CommonTokens paired(TokenMap map, int students, int teachers) {
             int[][] pairs = map.pairs(PAIRED);
-            return new CommonTokens(pairs[0], pairs[1], rest(pairs[0], students), rest(pairs[1], teachers), special);
+            return new CommonTokens(pairs[0], pairs[1], rest(pairs[0], students), rest(pairs[1], teachers), special,
+                    Optional.empty());
         }
 
         CommonTokens projected(TokenMap map) {
@@ -253,7 +250,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
             int[] studentIds = IntStream.of(common).map(id -> ids.get(teacher.token(id).orElseThrow())).toArray();
             return new CommonTokens(studentIds, common, rest(studentIds, students), rest(common, teachers),
                     IntStream.range(0, student.size()).filter(student::isSpecial).boxed()
-                            .collect(Collectors.toUnmodifiableSet()));
+                            .collect(Collectors.toUnmodifiableSet()),
+                    Optional.empty());
         }
 
         private static int[] rest(int[] common, int size) {

@@ -178,9 +178,9 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 : RowList.map(examples, AnswerWriter::lastReply));
         served.ifPresent(run::own);
         Optional<FollowingCopy> moving = planned.filter(PlannedModel::follows)
-                .map(model -> run.own(new FollowingCopy("teacher",
-                        opening.policy(dtype(student), student.device(), data.tokenizer()), student,
-                        named.teacherUpdateRate(), named.teacherSyncSteps())));
+                .map(model -> run.own(
+                        new FollowingCopy("teacher", opening.policy(dtype(student), student.device(), data.tokenizer()),
+                                student, named.teacherUpdateRate(), named.teacherSyncSteps(), false)));
         Optional<ReferenceModel> teacher = planned.filter(model -> model.updates() != Updates.CACHED)
                 .map(model -> moving.map(copy -> ReferenceModel.itself(copy.decoder()))
                         .orElseGet(() -> run.frozen(() -> teacher(student))));

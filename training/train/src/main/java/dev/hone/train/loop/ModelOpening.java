@@ -147,10 +147,9 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     /**
      * Opens a model with the initial weights of the policy. The models share all weights that stay frozen in memory, so
      * the copy must be closed first.
+     *
+     * @param rows the policy's training data, so that the copy has parameters for the same new tokens
      */
-    public Decoder copy(Decoder policy, Tokenizer tokenizer) { return copy(policy, tokenizer, List.of()); }
-
-    /** @param rows the policy's training data, so that the copy has parameters for the same new tokens */
     public Decoder copy(Decoder policy, Tokenizer tokenizer, List<Example> rows) {
         boolean changesBase = Adapter.of(policy).map(Adapter::spec)
                 .filter(spec -> spec instanceof LoraSpec lora && lora.start() instanceof LoraSpec.Pissa).isPresent();

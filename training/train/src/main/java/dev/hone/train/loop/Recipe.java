@@ -57,10 +57,5 @@ public interface Recipe<M extends Model> {
     record Reading(Tokenizer tokenizer, Optional<ChatTemplate> template, String schema, List<String> warnings,
             boolean wholeTexts) {
         public Reading { warnings = List.copyOf(warnings); }
-
-        /** For rows with prompts. */
-        public Reading(Tokenizer tokenizer, Optional<ChatTemplate> template, String schema, List<String> warnings) {
-            this(tokenizer, template, schema, warnings, false);
-        }
     }
 }

@@ -15,11 +15,6 @@ import dev.hone.train.data.EpochSteps;
  */
 public record StepSize(int longestRow, int longestSequence, long largestStep, long stepsPerEpoch,
         Map<String, Object> content, Optional<EpochSteps> epochs) {
-    public StepSize(int longestRow, int longestSequence, long largestStep, long stepsPerEpoch,
-            Map<String, Object> content) {
-        this(longestRow, longestSequence, largestStep, stepsPerEpoch, content, Optional.empty());
-    }
-
     /**
      * Returns the size for a method that generates completions.
      *

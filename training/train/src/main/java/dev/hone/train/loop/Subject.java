@@ -22,9 +22,7 @@ public interface Subject {
      *
      * @param facts whether it can know only the trained rows, as in a FAQ
      */
-    record Scorer(RewardModel model, TrainingData data, boolean facts) implements Subject {
-        public Scorer(RewardModel model, TrainingData data) { this(model, data, false); }
-    }
+    record Scorer(RewardModel model, TrainingData data, boolean facts) implements Subject {}
 
     /**
      * The head of a frozen classifier, which is cross-validated on its training rows.

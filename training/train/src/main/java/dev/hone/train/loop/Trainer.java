@@ -49,12 +49,6 @@ public final class Trainer {
     public record Plan(Schedule schedule, double learningRate, double maxGradientNorm, long seed, int maxSkipped,
             GradientSum gradients) {}
 
-    public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan,
-            Optional<StepInBackward> inBackward, Optional<LisaLayers> draws) {
-        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty(),
-                new MemoryFallback(false, _ -> {}));
-    }
-
     /**
      * @param inBackward updates each parameter during backward, as soon as its gradient is complete
      * @param draws selects the layers to train

@@ -63,16 +63,12 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
      */
     public record FinalMetrics(Map<String, Double> numbers, List<String> lines, List<String> warnings,
             Map<String, List<Map<String, String>>> tables) {
-        public static final FinalMetrics NONE = new FinalMetrics(Map.of(), List.of(), List.of());
+        public static final FinalMetrics NONE = new FinalMetrics(Map.of(), List.of(), List.of(), Map.of());
 
         public FinalMetrics {
             numbers = Collections.unmodifiableMap(new LinkedHashMap<>(numbers));
             lines = List.copyOf(lines);
             warnings = List.copyOf(warnings);
-        }
-
-        public FinalMetrics(Map<String, Double> numbers, List<String> lines, List<String> warnings) {
-            this(numbers, lines, warnings, Map.of());
         }
     }
 }

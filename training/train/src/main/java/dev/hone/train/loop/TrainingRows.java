@@ -32,10 +32,6 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         heldOut = List.copyOf(heldOut);
     }
 
-    public TrainingRows(JobSettings settings, List<Example> training, SampleOrder order, List<Example> heldOut) {
-        this(settings, training, order, heldOut, PrefixSharing.NONE);
-    }
-
     /** The same rows for a step that shares their common beginnings. */
     public TrainingRows with(PrefixSharing other) {
         return new TrainingRows(settings, training, order, heldOut, other);

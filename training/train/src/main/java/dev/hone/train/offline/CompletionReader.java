@@ -34,10 +34,6 @@ import dev.hone.train.loop.Signal;
  */
 public record CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving,
         double temperature, Set<TokenStatistic> statistics) {
-    public CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving, double temperature) {
-        this(policy, options, moving, temperature, TokenStatistic.ALL);
-    }
-
     /** Reads completions with a frozen model. */
     public CompletionReader(Decoder reference, double temperature) {
         this(reference, ForwardOptions.PLAIN, Optional.empty(), temperature, Set.of());

@@ -22,11 +22,6 @@ import dev.hone.train.optim.Optimizer;
  */
 public record FollowingCopy(String key, Decoder decoder, Decoder policy, double rate,
         int every, boolean averaged) implements StepCallback, AutoCloseable {
-    /** Follows the current weights of the policy. */
-    public FollowingCopy(String key, Decoder decoder, Decoder policy, double rate, int every) {
-        this(key, decoder, policy, rate, every, false);
-    }
-
     private static List<Parameter> learned(Decoder model) {
         return model.adapter().map(ActiveAdapter::parameters).orElseGet(model::parameters);
     }

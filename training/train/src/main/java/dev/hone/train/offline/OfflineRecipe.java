@@ -56,9 +56,10 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
         List<Example> held = evaluated.isEmpty() ? evaluated : change.apply(evaluated);
         if (settings.data().packing()) {
             List<Example> bins = data.units(settings.data());
-            return new TrainingRows(settings, bins, SampleOrder.of(bins.size()), held);
+            return new TrainingRows(settings, bins, SampleOrder.of(bins.size()), held, PrefixSharing.NONE);
         }
-        return new TrainingRows(settings, change.apply(data.training().examples()), data.order(), held);
+        return new TrainingRows(settings, change.apply(data.training().examples()), data.order(), held,
+                PrefixSharing.NONE);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.encode.EncodedDataset;
@@ -87,7 +88,8 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                 ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
                 : encoded;
         RowColumns reference = needs(Need.REFERENCE) && moving.isEmpty() ? columns(policy, plan, run) : RowColumns.NONE;
-        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder), 1)
+        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder), 1,
+                TokenStatistic.ALL)
                 .serving(objective);
         TrainStep step = switch (objective) {
             case PreferenceObjective pairs -> pairStep(run, policy, plan, new PairInputBuilder(reader), pairs);

@@ -1,6 +1,7 @@
 package dev.hone.train.offline;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsException;
@@ -8,7 +9,6 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
-import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.data.RowsDigest;
 
 /**
@@ -57,7 +57,7 @@ public final class ReferenceStore {
 
     /** The name of a folder or file in a cache: the first half of the SHA-256 of its content. */
     public static String name(byte[] content) {
-        return HexFormat.of().formatHex(FileDigest.newSha256().digest(content), 0, NAME);
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(content), 0, NAME);
     }
 
     private void read(Path file) {

@@ -134,7 +134,8 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
 
     @Override public Training prepare(Run run, RewardModel model) {
         List<Example> heldOut = data.heldOut();
-        return steps(run, model, heldOut, new Subject.Scorer(model, data)).training().endingWith(() -> quality(model));
+        return steps(run, model, heldOut, new Subject.Scorer(model, data, false)).training()
+                .endingWith(() -> quality(model));
     }
 
     /** @param rows the number of rows in all steps */
@@ -184,7 +185,8 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
                 quality.map(RewardQuality::numbers).or(() -> ranking.map(RankingQuality::numbers)).orElse(Map.of()),
                 quality.map(RewardQuality::render).or(() -> ranking.map(RankingQuality::render)).stream().toList(),
                 Stream.concat(model.notes().stream(), quality.stream().flatMap(each -> each.warnings().stream()))
-                        .toList());
+                        .toList(),
+                Map.of());
     }
 
     /** Computes the scores of completions, at their ends or at every token. */

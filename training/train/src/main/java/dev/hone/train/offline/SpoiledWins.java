@@ -60,13 +60,8 @@ public record SpoiledWins(List<Rate> rates) {
      * Tests a model on the first answers of rows, which must be their best ones.
      *
      * @param guard runs between the batches, and can end the test with an exception
+     * @param deadline after it, no further batch of answers is tested
      */
-    public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
-            Runnable guard) {
-        return of(scorer, encoder, rows, most, guard, Deadline.NONE);
-    }
-
-    /** @param deadline after it, no further batch of answers is tested */
     public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
             Runnable guard, Deadline deadline) {
         List<Sample> drawn = drawn(rows).stream().map(encoder::scored).toList();

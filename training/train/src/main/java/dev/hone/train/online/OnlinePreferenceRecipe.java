@@ -13,6 +13,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Example;
@@ -59,8 +60,9 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
                 Optional.empty(), shared,
                 rows -> inLoss.isEmpty() || rows.isEmpty() ? rows : withReference(rows, inLoss.get(), steps));
         maker = withKlMetric(maker, reference, shared && online.samples() <= plan.completionsPerRow(), run, steps);
-        TrainStep step = step(new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt())
-                .serving(objective));
+        TrainStep step = step(
+                new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt(), TokenStatistic.ALL)
+                        .serving(objective));
         return new Training(batches(run, sources, maker, steps), step, evaluation(sources, policy),
                 subject(sources, policy))
                 .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(policy));

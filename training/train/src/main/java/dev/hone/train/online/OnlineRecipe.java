@@ -89,7 +89,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     @Override public final Set<ModelRole> models() { return plan.placeable(); }
 
     @Override public final Reading reading() {
-        return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings());
+        return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings(), false);
     }
 
     @Override public final boolean hasImages() { return text.hasImages(); }
@@ -168,8 +168,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** The trainer gathers and frees sharded matrices at any time, so a copy cannot share them. */
     private FollowingCopy samplerCopy(Decoder policy) {
-        Decoder weights = policy.sharded().isEmpty() ? opening.copy(policy, text.tokenizer()) : copy(policy);
-        return new FollowingCopy("sampler", weights, policy, 1, 0);
+        Decoder weights = policy.sharded().isEmpty() ? opening.copy(policy, text.tokenizer(), List.of()) : copy(policy);
+        return new FollowingCopy("sampler", weights, policy, 1, 0, false);
     }
 
     /**
@@ -209,7 +209,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                 (shared ? prompt : completions * prompt) + completions * completion);
         return new StepSize(longest, Math.max(demonstrationTokens, prompt + completion),
                 (long) longest * plan.rowsPerPrompt() * Math.ceilDiv(settings.training().rowsPerStep(), plan.samples()),
-                online.stepsPerEpoch(order().size()), content(demonstrations));
+                online.stepsPerEpoch(order().size()), content(demonstrations), Optional.empty());
     }
 
     /** The tools of an environment make prompts longer. */

@@ -99,7 +99,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 ? ScoreMeaning.bins(gradient.bins().lowest(), gradient.bins().width())
                 : ScoreMeaning.LABELS;
         HeadOptions head = new HeadOptions(gradient.bins().outputs(), Optional.empty(), OptionalInt.empty(),
-                Optional.of(meaning), settings.training().seed());
+                Optional.of(meaning), settings.training().seed(), false);
         RewardModel model = planned.weights() == Weights.TRAINED
                 ? opening.critic(folder, head, policy)
                 : opening.critic(folder, head, policy.dtype(), policy.device());
@@ -171,7 +171,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 .with(mask)
                 .with(check(policy)).with(klLimit(model)).with(new TrustRegionStep.RejectionWarning())
                 .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))
-                .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList()));
+                .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList(),
+                        Map.of()));
     }
 
     /** The objective, with the {@code beta} that {@link BetaSettings} gives the initial policy. */
@@ -206,7 +207,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private Optional<FollowingCopy> following(Run run, Decoder policy) {
         return plan.model(Use.TEACHER).filter(PlannedModel::follows).flatMap(model -> gradient.hint())
                 .map(hint -> run.own(new FollowingCopy("teacher", copy(policy), policy, hint.teacherUpdateRate(),
-                        hint.teacherSyncSteps())));
+                        hint.teacherSyncSteps(), false)));
     }
 
     /** The model that reads correct solutions: an average of earlier policies, the initial policy, or the current one. */

@@ -238,11 +238,8 @@ public final class GradientSum implements Consumer<List<Parameter>> {
      * Ends a step: each rank then holds the summed gradients of the parameters that it updates, and no other gradients.
      * A parameter without a gradient on any rank remains without one.
      *
-     * @return the norm over all ranks, as in {@link GradientClip#norm}
+     * @return the squared norm of each group of parameters, over all ranks
      */
-    public double finish(List<Parameter> all) { return Math.sqrt(finishGroups(List.of(all))[0]); }
-
-    /** Like {@link #finish}, but returns the squared norm of each group of parameters. */
     public double[] finishGroups(List<List<Parameter>> groups) {
         if (peers().size() > 1) { collect(); }
         double[] squares = groups.stream().mapToDouble(GradientClip::squares).toArray();

@@ -37,7 +37,7 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw RunFiles.unwritable(file, e);
+            throw AtomicFiles.unwritable(file, e);
         }
     }
 
@@ -106,7 +106,7 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
             }
             return channel.map(FileChannel.MapMode.READ_WRITE, start, length - start, arena);
         } catch (IOException e) {
-            throw RunFiles.unwritable(file, e);
+            throw AtomicFiles.unwritable(file, e);
         }
     }
 

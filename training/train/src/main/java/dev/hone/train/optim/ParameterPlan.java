@@ -43,11 +43,9 @@ public final class ParameterPlan {
     /**
      * Freezes parameters according to the settings.
      *
+     * @param criticRate peak learning rate of the model's critics; 0 = that of the policy
      * @throws dev.hone.config.ConfigException if a setting exceeds the model's number of layers; lists all errors
      */
-    public static ParameterPlan of(Model model, LearningSettings settings) { return of(model, settings, 0); }
-
-    /** @param criticRate peak learning rate of the model's critics; 0 = that of the policy */
     public static ParameterPlan of(Model model, LearningSettings settings, double criticRate) {
         ParameterPlan plan = new ParameterPlan(model, settings, criticRate);
         String expected = "at most " + plan.layers + ", the model's number of layers";

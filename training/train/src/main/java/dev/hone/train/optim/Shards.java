@@ -45,13 +45,9 @@ public final class Shards implements AutoCloseable {
     /** Every rank owns all parameters. */
     public static Shards whole(Collective ranks) { return new Shards(ranks, ranks, parameter -> 0, Map.of()); }
 
-    /** Distributes the trainable parameters and, separately, the frozen ones. */
-    public static Shards of(Collective ranks, List<Parameter> parameters) {
-        return of(ranks, ranks, parameter -> 0, parameters);
-    }
-
     /**
-     * As {@link #of(Collective, List)}, if neighbouring ranks train different parameters.
+     * Distributes the trainable parameters and, separately, the frozen ones. Neighbouring ranks may train different
+     * parameters.
      *
      * @param peers the ranks that train the same parameters as this one: every n-th rank
      * @param place which of n neighbours trains a parameter
@@ -178,12 +174,8 @@ public final class Shards implements AutoCloseable {
      * when its layer computes and when it is {@linkplain Tensor#unshard unsharded}. All ranks call this together.
      *
      * @param parameters already distributed; they remain with their owners
+     * @param among the ranks that may store matrices without an owner
      */
-    public void spread(List<Parameter> parameters, List<Backbone> backbones) {
-        spread(parameters, backbones, rank -> true);
-    }
-
-    /** @param among the ranks that may store matrices without an owner */
     public void spread(List<Parameter> parameters, List<Backbone> backbones, IntPredicate among) {
         if (!split()) { return; }
         Map<Tensor, Parameter> known = new IdentityHashMap<>();

@@ -2,7 +2,6 @@ package dev.hone.train.report;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
-import dev.hone.train.checkpoint.RunFiles;
 
 /**
  * A file to which complete records are appended. If a record can only be written in part, for example because the disk
@@ -21,12 +20,12 @@ public final class AppendFile implements AutoCloseable {
 
     /** Opens a file for appending. Creates the file and its folder if they are missing. */
     public static AppendFile open(Path path) {
-        RunFiles.createFolder(RunFiles.folderOf(path));
+        AtomicFiles.createFolder(AtomicFiles.folderOf(path));
         try {
             RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
             return new AppendFile(path, file, file.length());
         } catch (IOException failure) {
-            throw RunFiles.unwritable(path, failure);
+            throw AtomicFiles.unwritable(path, failure);
         }
     }
 
@@ -36,7 +35,7 @@ public final class AppendFile implements AutoCloseable {
             file.write(record);
             end += record.length;
         } catch (IOException failure) {
-            UncheckedIOException unwritableFile = RunFiles.unwritable(path, failure);
+            UncheckedIOException unwritableFile = AtomicFiles.unwritable(path, failure);
             try {
                 file.setLength(end);
             } catch (IOException second) {
@@ -58,7 +57,7 @@ public final class AppendFile implements AutoCloseable {
                 new InputStreamReader(Files.newInputStream(path), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) { each.accept(line); }
         } catch (IOException failure) {
-            throw RunFiles.unreadable(path, failure);
+            throw AtomicFiles.unreadable(path, failure);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Writes metrics to {@code metrics.jsonl}. Each line is a JSON object with {@code step}, {@code time} (seconds since
@@ -21,7 +21,7 @@ record JsonlSink(AppendFile file, InstantSource clock) implements RunListener {
             AppendFile.readLines(path, line -> {
                 if (MetricRow.parse(line).filter(staying).isPresent()) { kept.append(line).append('\n'); }
             });
-            RunFiles.replace(path, kept.toString().getBytes(StandardCharsets.UTF_8));
+            AtomicFiles.replace(path, kept.toString().getBytes(StandardCharsets.UTF_8));
         }
         return new JsonlSink(AppendFile.open(path), clock);
     }

@@ -1,11 +1,11 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JarFiles;
+import dev.hone.config.io.Sha256;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
-import dev.hone.train.checkpoint.FileDigest;
-import dev.hone.train.checkpoint.RunFiles;
 
 /**
  * Builds a self-contained HTML page with a headline, followed by tables, bars, curves and completions in the order in
@@ -271,7 +271,7 @@ public final class ReportPage {
                 </html>
                 """.formatted(POLICY + (drawn
                 ? "; script-src 'sha256-" + Base64.getEncoder().encodeToString(
-                        FileDigest.newSha256().digest(script.getBytes(StandardCharsets.UTF_8))) + "'"
+                        Sha256.newDigest().digest(script.getBytes(StandardCharsets.UTF_8))) + "'"
                 : ""), escape(title),
                 drawn ? resource(UPLOT + "dist/uPlot.min.css") : "", resource("report.css"), outcome, escape(title),
                 escape(headline.replace(" %", "\u00a0%")), escape(subtitle), advice, body,
@@ -314,5 +314,5 @@ public final class ReportPage {
      *
      * @throws java.io.UncheckedIOException if the file cannot be written
      */
-    public void write(Path path) { RunFiles.replace(path, html().getBytes(StandardCharsets.UTF_8)); }
+    public void write(Path path) { AtomicFiles.replace(path, html().getBytes(StandardCharsets.UTF_8)); }
 }

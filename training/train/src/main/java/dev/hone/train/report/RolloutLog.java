@@ -1,14 +1,14 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 
 /** Writes every completion of a run to {@code rollouts.jsonl}. A resumed run appends, so repeated steps occur twice. */
 record RolloutLog(AppendFile file) implements RunListener {
     static RolloutLog open(Path path, boolean resumes) {
         if (!resumes) {
-            RunFiles.replace(path, new byte[0]);
+            AtomicFiles.replace(path, new byte[0]);
         } else if (Files.exists(path)) { cutTornLine(path); }
         return new RolloutLog(AppendFile.open(path));
     }
@@ -23,7 +23,7 @@ record RolloutLog(AppendFile file) implements RunListener {
             }
             open.setLength(end);
         } catch (IOException failure) {
-            throw RunFiles.unwritable(path, failure);
+            throw AtomicFiles.unwritable(path, failure);
         }
     }
 

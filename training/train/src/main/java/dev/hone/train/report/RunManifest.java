@@ -3,12 +3,12 @@ package dev.hone.train.report;
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.Internal;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.HoneVersion;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -37,9 +37,6 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
 
     public static String version() { return HoneVersion.here(); }
 
-    /** Returns the commit of this build; empty if it was built outside a git clone. */
-    public static Optional<String> commit() { return HoneVersion.commit(); }
-
     /** Returns a copy with the end time. */
     public RunManifest ended(Instant end) {
         return new RunManifest(command, seed, started, Optional.of(end), configuration, origins, versions, schema, data,
@@ -60,7 +57,7 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
     /** @param seconds of a {@link TimeAccount}; empty while the run has not ended */
     @Internal
     public void write(Path path, Optional<String> method, Map<String, Double> seconds) {
-        RunFiles.replace(path, json(method, seconds).getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(path, json(method, seconds).getBytes(StandardCharsets.UTF_8));
     }
 
     String json(Optional<String> method, Map<String, Double> seconds) {

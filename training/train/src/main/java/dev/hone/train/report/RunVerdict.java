@@ -63,8 +63,6 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         /** Separates the name of a check from the name of its alternative. */
         public static final String OF = "/";
 
-        public Check(String name, boolean failed, String text) { this(name, failed, text, Optional.empty()); }
-
         /** The name without an alternative, as {@link RunVerdict#findings} has it. */
         public String kind() { return name.split(OF, 2)[0]; }
 

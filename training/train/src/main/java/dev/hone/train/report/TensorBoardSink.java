@@ -1,7 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
-import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Writes metrics to a TensorBoard event file ({@code events.out.tfevents.<seconds>.<host>.<process>.<number>}). Tags
@@ -24,7 +24,7 @@ record TensorBoardSink(AppendFile file, InstantSource clock) implements RunListe
      * @throws java.io.UncheckedIOException if the folder cannot be written
      */
     static TensorBoardSink open(Path folder, long resumeStep, InstantSource clock) {
-        RunFiles.createFolder(folder);
+        AtomicFiles.createFolder(folder);
         TensorBoardSink sink = new TensorBoardSink(AppendFile.open(newFile(folder, clock.millis() / 1000)), clock);
         sink.append(sink.event().text(3, "brain.Event:2"));
         if (resumeStep >= 0) {
@@ -58,7 +58,7 @@ record TensorBoardSink(AppendFile file, InstantSource clock) implements RunListe
             } catch (FileAlreadyExistsException taken) {
                 // Another sink of this process started in the same second, so try the next number.
             } catch (IOException failure) {
-                throw RunFiles.unwritable(path, failure);
+                throw AtomicFiles.unwritable(path, failure);
             }
         }
     }

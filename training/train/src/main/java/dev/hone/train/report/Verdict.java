@@ -3,6 +3,7 @@ package dev.hone.train.report;
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
@@ -140,7 +141,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         for (int i = 0; i < checks.size(); i++) {
             json.withObject("/checks/" + i).setAll(CheckpointJson.MAPPER.<ObjectNode>valueToTree(checks.get(i)));
         }
-        RunFiles.replace(file, CheckpointJson.bytes(json.put("reason", reason).putPOJO("next", next)));
+        AtomicFiles.replace(file, CheckpointJson.bytes(json.put("reason", reason).putPOJO("next", next)));
     }
 
     /** Leaves out the alternatives, except for the strongest one and for failed checks. */

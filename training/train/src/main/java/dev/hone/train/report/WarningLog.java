@@ -1,11 +1,11 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.config.io.TryParse;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** The file {@code warnings.jsonl} of a run or an evaluation. Each line has the code and the text of a warning. */
@@ -41,7 +41,7 @@ public final class WarningLog implements RunListener {
     }
 
     private static void write(Path folder, List<Notice> warnings) {
-        RunFiles.replace(new RunFolder(folder).warnings(), warnings.stream().map(WarningLog::line)
+        AtomicFiles.replace(new RunFolder(folder).warnings(), warnings.stream().map(WarningLog::line)
                 .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
     }
 

@@ -1,8 +1,8 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 
 /**
@@ -40,6 +40,6 @@ public record WorseAnswers(List<RunVerdict.Answer> task, List<RunVerdict.Answer>
     }
 
     public void write(Path folder) {
-        RunFiles.replace(new RunFolder(folder).worseAnswers(), CheckpointJson.bytes(this));
+        AtomicFiles.replace(new RunFolder(folder).worseAnswers(), CheckpointJson.bytes(this));
     }
 }

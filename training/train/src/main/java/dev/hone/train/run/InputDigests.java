@@ -5,6 +5,8 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Setting;
 import dev.hone.config.UrlKeys;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Sha256;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufFolder;
@@ -15,9 +17,7 @@ import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.FolderDigests;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.RewardSettings;
 
@@ -93,7 +93,7 @@ public final class InputDigests {
         try {
             return sha256(DataFiles.find(List.of(place)).stream().map(found -> {
                 Path file = DataFiles.onDisk(found);
-                AnnotationFolder folder = new AnnotationFolder(RunFiles.folderOf(file));
+                AnnotationFolder folder = new AnnotationFolder(AtomicFiles.folderOf(file));
                 Stream<Path> read = folder.isRecorded()
                         ? Stream.of(file, folder.records(), folder.judgements(), folder.reviews())
                         : Stream.of(file);
@@ -132,11 +132,11 @@ public final class InputDigests {
                     .filter(name -> !name.startsWith(".") && !name.contains("/.")).sorted()
                     .map(name -> name + " " + FolderDigests.fileChecksum(path.resolve(name))));
         } catch (IOException e) {
-            throw RunFiles.unreadable(path, e);
+            throw AtomicFiles.unreadable(path, e);
         }
     }
 
     public static String sha256(Stream<String> parts) {
-        return FileDigest.sha256(parts.collect(Collectors.joining("\0", "", "\0")).getBytes(StandardCharsets.UTF_8));
+        return Sha256.hex(parts.collect(Collectors.joining("\0", "", "\0")).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -142,7 +142,7 @@ final class JobRun implements Run, AutoCloseable {
         int again = memory.checkpointedLayers();
         ForwardOptions options = new ForwardOptions(new Neftune(training.neftuneNoiseAlpha()),
                 again == 0 ? 0 : learner.frozenLayers() + again, own(activationMemory()),
-                training.gradientCheckpointing().inner(), learner.complete());
+                training.gradientCheckpointing().inner(), learner.complete(), true, Optional.empty());
         double coefficient = learner.policy().backbone().spec().feedForward().experts()
                 .map(experts -> training.routerAuxLossCoef().orElse(experts.lossCoefficient())).orElse(0.0);
         if (coefficient != 0) {

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.HubFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.backbone.Decoder;
@@ -13,7 +14,6 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.task.AnswerSchema;
@@ -61,7 +61,7 @@ final class ModelFiles {
         }
         HubFolder.copyCompanions(text, folder);
         ProcessorConfig.changedFiles(folder, settings.data().imageProcessor())
-                .forEach((name, content) -> RunFiles.replace(folder.resolve(name), content));
+                .forEach((name, content) -> AtomicFiles.replace(folder.resolve(name), content));
         reading.template().ifPresent(template -> template.withDefaults(settings.data().systemPrompt()).save(folder));
         if (settings.data().chatTemplate().equals("none") && !reading.wholeTexts()) { ChatTemplate.remove(folder); }
         if (model instanceof Decoder) {

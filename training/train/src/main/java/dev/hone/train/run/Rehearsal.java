@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.PrefixSharing;
@@ -17,7 +18,6 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
-import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.Repetition;
@@ -69,7 +69,7 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
 
     /** Identifies the user's prompts for a resumed run. */
     static String digest(DataSettings data) {
-        return FileDigest.sha256(read(data).stream().map(Passage::text).collect(Collectors.joining("\0"))
+        return Sha256.hex(read(data).stream().map(Passage::text).collect(Collectors.joining("\0"))
                 .getBytes(StandardCharsets.UTF_8));
     }
 

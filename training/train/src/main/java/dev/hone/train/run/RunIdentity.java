@@ -106,7 +106,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         try {
             then = new JobSettings(now.model(), read(now.data(), data), read(now.training(), settings),
                     read(now.learning(), settings), read(now.adapter(), settings), now.run(),
-                    now.own().stream().map(record -> read(record, settings)).toList());
+                    now.own().stream().map(record -> read(record, settings)).toList(), Map.of());
         } catch (ConfigException unknown) {
             return this; // the comparison reports the differences
         }

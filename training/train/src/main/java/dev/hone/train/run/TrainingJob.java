@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.eval.GateException;
 import dev.hone.model.StoredManifest;
@@ -62,13 +63,8 @@ public final class TrainingJob<M extends Model> {
             this(command, out, stop, ranks, origins, listeners, evaluators, Optional.empty());
         }
 
-        public RunContext(List<String> command, PrintStream out, BooleanSupplier stop, Collective ranks,
-                Map<String, String> origins) {
-            this(command, out, stop, ranks, origins, List.of(), List.of());
-        }
-
         public RunContext(List<String> command, PrintStream out, BooleanSupplier stop, Collective ranks) {
-            this(command, out, stop, ranks, Map.of());
+            this(command, out, stop, ranks, Map.of(), List.of(), List.of());
         }
 
         /** Creates the environment for a single rank. */
@@ -153,7 +149,7 @@ public final class TrainingJob<M extends Model> {
 
     /** The stages of a pipeline share their tokens, because they have many texts in common. */
     private Path tokenFolder() {
-        Path parent = RunFiles.folderOf(host.folder().root());
+        Path parent = AtomicFiles.folderOf(host.folder().root());
         return Files.exists(parent.resolve(StoredManifest.PIPELINE)) ? parent : host.folder().root();
     }
 

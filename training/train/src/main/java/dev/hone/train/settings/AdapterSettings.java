@@ -132,11 +132,11 @@ public record AdapterSettings(
                 case RANDOM -> new PromptSpec.Random();
                 case SAMPLE_VOCAB -> new PromptSpec.SampledVocabulary();
                 case TEXT -> new PromptSpec.Text(promptTuningInitText.orElseThrow(), text.toString());
-            });
-            case STATE_TUNING -> new StateSpec();
+            }, List.of());
+            case STATE_TUNING -> new StateSpec(List.of());
             case PREFIX_TUNING -> new PrefixSpec(numVirtualTokens, prefixProjection
                     ? OptionalInt.of(encoderHiddenSize > 0 ? encoderHiddenSize : keyWidth(base))
-                    : OptionalInt.empty());
+                    : OptionalInt.empty(), List.of());
         };
     }
 
@@ -151,7 +151,7 @@ public record AdapterSettings(
                 loraLayersToTransform);
         LoraSpec.Ranks ranks = new LoraSpec.Ranks(loraR, loraAlpha, useRslora,
                 numbers(loraRankPattern, Integer::valueOf), numbers(loraAlphaPattern, Double::valueOf));
-        return new LoraSpec(targets, ranks, loraDropout, useDora, start(), loraModulesToSave);
+        return new LoraSpec(targets, ranks, loraDropout, useDora, start(), loraModulesToSave, LoraSpec.Tokens.NONE);
     }
 
     private static LoraSpec.Choice choice(List<String> words) {

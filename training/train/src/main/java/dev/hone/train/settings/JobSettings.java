@@ -26,11 +26,6 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
         AdapterChecks.require(adapter, model, learning);
     }
 
-    public JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
-            AdapterSettings adapter, RunSettings run, List<Record> methodSettings) {
-        this(model, data, training, learning, adapter, run, methodSettings, Map.of());
-    }
-
     /** All records, for readers, help and schema. The method's records precede the record of the run. */
     public static List<Class<? extends Record>> types(List<Class<? extends Record>> methodTypes) {
         List<Class<? extends Record>> types = new ArrayList<>(List.of(ModelSettings.class, DataSettings.class,

@@ -113,18 +113,12 @@ public record RolloutSettings(
             @Setting(value = "false", doc = "Sample with a copy of the weights in 8 bits, on a CPU."
                     + " Importance weights correct the difference. Evaluations use the exact weights.")
             boolean int8Rollouts) {
-        /** With exact weights. */
-        public Asynchronous(int maxStaleness, Optional<Correction> importanceSamplingMode,
-                double importanceSamplingCap) {
-            this(maxStaleness, importanceSamplingMode, importanceSamplingCap, false);
-        }
-
         /** How importance weights correct for the difference between sampler and policy. */
         public enum Correction {
             NONE, TOKEN_TRUNCATE, TOKEN_MASK, SEQUENCE_TRUNCATE, SEQUENCE_MASK
         }
 
-        public static final Asynchronous OFF = new Asynchronous(0, Optional.empty(), 3);
+        public static final Asynchronous OFF = new Asynchronous(0, Optional.empty(), 3, false);
 
         public boolean isOn() { return maxStaleness > 0; }
     }

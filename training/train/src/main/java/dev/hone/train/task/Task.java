@@ -45,7 +45,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
 
         AnswerForm form = supervision == Supervision.CLASSES ? AnswerForm.LABELS : AnswerForm.of(sample);
         AnswerForm answers = schema.isPresent() && !form.isSpecialist() ? AnswerForm.STRUCTURED : form;
-        Optional<ClassNames> classes = columns.map(each -> new ClassNames(each, samples));
+        Optional<ClassNames> classes = columns.map(each -> new ClassNames(each, samples, List.of(), false));
         boolean faq = classes.filter(ClassNames::areAnswers).isPresent();
         boolean facts = (faq || supervision == Supervision.DEMONSTRATIONS) && switch (kind) {
             case AUTO -> faq || Facts.areLikely(sample, answers, epoch.length);

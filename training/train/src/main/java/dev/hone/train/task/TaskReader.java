@@ -3,6 +3,7 @@ package dev.hone.train.task;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.head.SentenceModules;
@@ -18,7 +19,6 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -105,7 +105,7 @@ public final class TaskReader {
         if (data.hasStreams()) { return false; }
         List<AnnotationFolder> folders = DataFiles
                 .find(Stream.concat(data.inputs().stream(), data.evalInputs().stream()).toList())
-                .stream().map(file -> new AnnotationFolder(RunFiles.folderOf(file))).distinct().toList();
+                .stream().map(file -> new AnnotationFolder(AtomicFiles.folderOf(file))).distinct().toList();
         if (!folders.stream().allMatch(AnnotationFolder::isRecorded)
                 || folders.stream().noneMatch(AnnotationFolder::hasBadRating)) {
             return false;

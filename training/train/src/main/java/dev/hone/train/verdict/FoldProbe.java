@@ -6,7 +6,6 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.train.classes.ClassResults;
 import dev.hone.train.classes.FittedHead;
-import dev.hone.train.data.PromptGroups;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
@@ -19,10 +18,6 @@ import dev.hone.train.report.Verdict.Status;
  * @param shown the number of rows whose classes the report shows
  */
 record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable guard) implements TaskProbe {
-    FoldProbe(Subject.Validated subject, int shown, Runnable guard) {
-        this(subject, PromptGroups.independent(subject.rows(), List.of()), shown, guard);
-    }
-
     @Override public RowKind rows() { return RowKind.HELD_OUT; }
 
     @Override public double trainedTokens() { return 0; }

@@ -6,7 +6,6 @@ import dev.hone.model.TrainingRecord;
 import dev.hone.text.Message;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.task.AnswerForm;
 
@@ -60,7 +59,7 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
 
     void write(Path run) {
         if (!questions.isEmpty()) {
-            RunFiles.replace(new RunFolder(run).heldOut(), CheckpointJson.MAPPER.writeValueAsBytes(this));
+            AtomicFiles.replace(new RunFolder(run).heldOut(), CheckpointJson.MAPPER.writeValueAsBytes(this));
         }
     }
 

@@ -38,10 +38,6 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
      */
     public record Reply(int row, String prompt, String expected, boolean truncated, RewardInput input,
             List<String> accepted, Origin origin) {
-        public Reply(int row, String prompt, String expected, boolean truncated, RewardInput input) {
-            this(row, prompt, expected, truncated, input, List.of(), Origin.NOWHERE);
-        }
-
         public static Reply of(int row, Sample asked, String prompt, RewardInput input) {
             return new Reply(row, prompt, asked.expected(), input.stop() == StopReason.LENGTH, input,
                     asked.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(asked.expected()), asked.origin());

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.config.io.TryParse;
@@ -24,7 +25,6 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Subject;
@@ -107,7 +107,7 @@ public record ReplacedModel(Path folder, String name) {
 
     private static List<AnnotationFolder> recorders(List<String> inputs) {
         return inputs.stream().flatMap(input -> DataFiles.find(List.of(input)).stream())
-                .map(file -> new AnnotationFolder(RunFiles.folderOf(file)))
+                .map(file -> new AnnotationFolder(AtomicFiles.folderOf(file)))
                 .filter(AnnotationFolder::isRecorded).distinct().toList();
     }
 
@@ -194,7 +194,8 @@ public record ReplacedModel(Path folder, String name) {
                 || !encodeAlike(ModelText.open(folder, "").tokenizer(), data.tokenizer())) {
             throw new NoVerdictException("it has another tokenizer, input or number of scores");
         }
-        TaskProbe probe = TaskProbe.of(new Subject.Scorer(other, data), check.settings, Optional.empty(), check.guard);
+        TaskProbe probe = TaskProbe.of(new Subject.Scorer(other, data, false), check.settings, Optional.empty(),
+                check.guard);
         probe.plan(check.budget);
         return probe.measure(other);
     }

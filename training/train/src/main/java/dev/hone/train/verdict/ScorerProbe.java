@@ -20,6 +20,7 @@ import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.spoiled.SpoiledPairs;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ final class ScorerProbe implements TaskProbe {
         List<Sample> inOrder = rows.samples().stream().sorted(Comparator.comparingLong(row -> row.origin().number()))
                 .toList();
         SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, inOrder,
-                Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard);
+                Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard, Deadline.NONE);
         Status status = wins.exploits().isEmpty() && !wins.rates().isEmpty() ? Status.PASSED : Status.REMARK;
         return Stream.concat(Stream.of(CheckResult.of(CheckName.EXPLOITABLE, status, wins.render())),
                 wins.exploits().stream()

@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
+import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.online.RewardedPolicy;
@@ -23,7 +24,8 @@ interface TaskProbe {
             case Subject.Policy policy -> new PolicyProbe(policy, settings, task.orElseGet(() -> Task.of(
                     supervision(settings), policy.data().trainingSamples(), settings)), guard);
             case Subject.Scorer scorer -> new ScorerProbe(scorer, settings, guard);
-            case Subject.Validated validated -> new FoldProbe(validated, settings.run().samples(), guard);
+            case Subject.Validated validated -> new FoldProbe(validated,
+                    PromptGroups.independent(validated.rows(), List.of()), settings.run().samples(), guard);
             case RewardedPolicy rewarded -> new RewardProbe(rewarded, task.orElseGet(() -> Task.of(
                     Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)),
                     !settings.run().verdictAnswers().isEmpty() && !settings.run().defersVerdict(), guard);

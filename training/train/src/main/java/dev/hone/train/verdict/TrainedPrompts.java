@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.TrainingRecord;
 import dev.hone.runtime.classify.TextClassifier;
@@ -9,7 +10,6 @@ import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.PromptGroups;
 
@@ -31,7 +31,7 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
                 .sorted().toArray();
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * digests.length);
         bytes.asLongBuffer().put(digests);
-        RunFiles.replace(file, bytes.array());
+        AtomicFiles.replace(file, bytes.array());
     }
 
     /** @param training the rows of the new run */
@@ -46,7 +46,7 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
         Set<String> listed = runs(model).flatMap(run -> StoredManifest.read(run).digests().keySet().stream())
                 .map(path -> new File(path).getName()).collect(Collectors.toSet());
         Set<Path> older = training.stream().map(row -> row.origin().file()).distinct()
-                .filter(file -> !new AnnotationFolder(RunFiles.folderOf(file)).isRecorded())
+                .filter(file -> !new AnnotationFolder(AtomicFiles.folderOf(file)).isRecorded())
                 .filter(file -> listed.isEmpty() || listed.contains(DataFiles.onDisk(file).toFile().getName()))
                 .collect(Collectors.toSet());
         return new TrainedPrompts(row -> older.contains(row.origin().file()), true);
@@ -55,16 +55,16 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     /** The folder of a model's run. The model of a pipeline has the folders of all stages. */
     private static Stream<Path> runs(Path model) {
         if (!TrainingRecord.isIn(model)) { return Stream.empty(); }
-        Path parent = RunFiles.folderOf(model);
+        Path parent = AtomicFiles.folderOf(model);
         return Files.exists(parent.resolve(StoredManifest.PIPELINE))
-                ? RunFiles.names(parent).stream().map(parent::resolve)
+                ? AtomicFiles.names(parent).stream().map(parent::resolve)
                 : Stream.of(parent);
     }
 
     /** In ascending order; empty if the model has no run. */
     private static long[] stored(Path model) {
         return runs(model).map(run -> new RunFolder(run).trainedPrompts()).filter(Files::isReadable)
-                .map(file -> ByteBuffer.wrap(RunFiles.read(file)).asLongBuffer())
+                .map(file -> ByteBuffer.wrap(AtomicFiles.read(file)).asLongBuffer())
                 .flatMapToLong(digests -> IntStream.range(0, digests.limit()).mapToLong(digests::get)).sorted()
                 .toArray();
     }

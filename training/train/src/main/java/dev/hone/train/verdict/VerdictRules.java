@@ -1,11 +1,11 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.text.data.ClassNames;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.Advice;
@@ -295,7 +295,7 @@ public final class VerdictRules {
     /** A gain by a reward model is meaningless if its own run has found it no better than chance. */
     private static Stream<CheckResult> scorer(Path model) {
         Optional<RunVerdict> run = model.endsWith("model")
-                ? RunVerdict.read(RunFiles.folderOf(model))
+                ? RunVerdict.read(AtomicFiles.folderOf(model))
                 : Optional.empty();
         String source = "the scores come from " + model + ", which ";
         if (run.filter(each -> each.findings().contains(CheckName.CHANCE.key())).isPresent()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.tensor.collective.Collective;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +18,7 @@ class CheckpointFolderTest {
 
     @BeforeEach
     void twoCheckpoints() {
-        try (CheckpointStore store = CheckpointStore.open(folder, 5, CheckpointSamples.NO_WARNING)) {
+        try (CheckpointStore store = CheckpointStore.open(folder, 5, CheckpointSamples.NO_WARNING, Collective.ALONE)) {
             CheckpointSamples.save(store, CheckpointSamples.evaluated(1, 3.0, 3.0));
             CheckpointSamples.save(store, CheckpointSamples.evaluated(2, 2.0, 2.0));
         }

@@ -21,7 +21,8 @@ final class CheckpointSamples {
     }
 
     static CheckpointState state(long step) {
-        return new CheckpointState(step, step * 100, step / 10.0, Map.of("seed", 7L));
+        return new CheckpointState(step, step * 100, step / 10.0, OptionalDouble.empty(), OptionalDouble.empty(),
+                Map.of("seed", 7L));
     }
 
     static CheckpointState evaluated(long step, double metric, double best) {

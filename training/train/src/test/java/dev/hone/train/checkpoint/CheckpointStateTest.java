@@ -40,7 +40,8 @@ class CheckpointStateTest {
     void metricsThatJsonLacksAreKept(double metric) {
         CheckpointState state = CheckpointSamples.evaluated(3, metric, metric);
         assertThat(again(state)).isEqualTo(state);
-        CheckpointState value = new CheckpointState(1, 1, 0, Map.of("x", metric));
+        CheckpointState value = new CheckpointState(1, 1, 0, OptionalDouble.empty(), OptionalDouble.empty(),
+                Map.of("x", metric));
         assertThat(value.values()).containsEntry("x", Double.toString(metric));
         assertThat(again(value)).isEqualTo(value);
     }
@@ -48,19 +49,24 @@ class CheckpointStateTest {
     @Test
     void itIsACopyThatNobodyChanges() {
         List<Integer> list = new ArrayList<>(List.of(1));
-        CheckpointState state = new CheckpointState(1, 1, 0, Map.of("list", list));
+        CheckpointState state = new CheckpointState(1, 1, 0, OptionalDouble.empty(), OptionalDouble.empty(),
+                Map.of("list", list));
         list.add(2);
         assertThat(state.values()).isEqualTo(Map.of("list", List.of(1L)));
     }
 
     @Test
     void whatCannotBeWrittenIsRefusedAtOnce() {
-        assertThatThrownBy(() -> new CheckpointState(-1, 0, 0, Map.of())).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new CheckpointState(1, 0, Double.NaN, Map.of()))
+        assertThatThrownBy(
+                () -> new CheckpointState(-1, 0, 0, OptionalDouble.empty(), OptionalDouble.empty(), Map.of()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                () -> new CheckpointState(1, 0, Double.NaN, OptionalDouble.empty(), OptionalDouble.empty(), Map.of()))
                 .isInstanceOf(IllegalArgumentException.class);
         List<Object> endless = new ArrayList<>();
         endless.add(endless);
-        assertThatThrownBy(() -> new CheckpointState(1, 0, 0, Map.of("x", endless)))
+        assertThatThrownBy(() -> new CheckpointState(1, 0, 0, OptionalDouble.empty(), OptionalDouble.empty(),
+                Map.of("x", endless)))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("JSON");
     }
 

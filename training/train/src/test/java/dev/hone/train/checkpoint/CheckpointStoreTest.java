@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import org.junit.jupiter.api.Test;
@@ -97,7 +98,7 @@ class CheckpointStoreTest {
     @Test
     void aBrokenNewerOneDoesNotCostAGoodOne() throws IOException {
         List<String> warnings = Collections.synchronizedList(new ArrayList<>());
-        try (CheckpointStore store = CheckpointStore.open(folder, 2, warnings::add)) {
+        try (CheckpointStore store = CheckpointStore.open(folder, 2, warnings::add, Collective.ALONE)) {
             CheckpointSamples.save(store, 1, 9);
             Files.writeString(folder.resolve("checkpoint-9/state.json"), "torn");
             try (Checkpoint checkpoint = store.newestGood().orElseThrow()) {
@@ -213,7 +214,7 @@ class CheckpointStoreTest {
     @Test
     void aFileInPlaceOfTheFolderIsTold() throws IOException {
         Path file = Files.writeString(folder.resolve("out"), "x");
-        assertThatThrownBy(() -> CheckpointStore.open(file, 1, CheckpointSamples.NO_WARNING))
+        assertThatThrownBy(() -> CheckpointStore.open(file, 1, CheckpointSamples.NO_WARNING, Collective.ALONE))
                 .isInstanceOf(CheckpointException.class)
                 .hasMessageContaining("a file has the name of the folder");
     }
@@ -222,7 +223,7 @@ class CheckpointStoreTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a folder with an open file cannot be deleted")
     void aFolderThatVanishedIsTold() throws IOException {
         Path run = folder.resolve("run");
-        try (CheckpointStore store = CheckpointStore.open(run, 1, CheckpointSamples.NO_WARNING)) {
+        try (CheckpointStore store = CheckpointStore.open(run, 1, CheckpointSamples.NO_WARNING, Collective.ALONE)) {
             RunFiles.removeTree(run);
             Files.writeString(run, "a file");
             assertThatThrownBy(() -> CheckpointSamples.save(store, 1)).isInstanceOf(CheckpointException.class)
@@ -278,7 +279,7 @@ class CheckpointStoreTest {
     }
 
     private CheckpointStore open(int keepLast) {
-        return CheckpointStore.open(folder, keepLast, CheckpointSamples.NO_WARNING);
+        return CheckpointStore.open(folder, keepLast, CheckpointSamples.NO_WARNING, Collective.ALONE);
     }
 
     private List<String> names() {

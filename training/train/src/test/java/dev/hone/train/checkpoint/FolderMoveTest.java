@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.tensor.collective.Collective;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,11 +25,11 @@ class FolderMoveTest {
     private List<Long> steps() { return new CheckpointFolder(root, _ -> {}).steps(); }
 
     private static Path fill(Path folder, String content, List<String> names) {
-        names.forEach(name -> RunFiles.replace(folder.resolve(name), content.getBytes(StandardCharsets.UTF_8)));
+        names.forEach(name -> AtomicFiles.replace(folder.resolve(name), content.getBytes(StandardCharsets.UTF_8)));
         return folder;
     }
 
-    private void restart() { CheckpointStore.open(root, 1, _ -> {}).close(); }
+    private void restart() { CheckpointStore.open(root, 1, _ -> {}, Collective.ALONE).close(); }
 
     private void assertWhole(String content) {
         assertThat(steps()).containsExactly(4L);
@@ -40,7 +42,7 @@ class FolderMoveTest {
         fill(target(), "old", List.of("config.json", "model-00001-of-00002.safetensors", "notes.txt"));
         new FolderMove(target()).replaceWith(fill(RunFiles.temporary(target()), "new", FILES));
         assertWhole("new");
-        assertThat(RunFiles.names(target())).hasSize(4).contains("notes.txt");
+        assertThat(AtomicFiles.names(target())).hasSize(4).contains("notes.txt");
     }
 
     @ParameterizedTest
@@ -70,7 +72,7 @@ class FolderMoveTest {
         fill(root.resolve(".probe-" + UUID.randomUUID()), "", List.of("first"));
         assertThat(steps()).isEmpty();
         restart();
-        assertThat(RunFiles.names(root)).isEmpty();
+        assertThat(AtomicFiles.names(root)).isEmpty();
     }
 
     @Test

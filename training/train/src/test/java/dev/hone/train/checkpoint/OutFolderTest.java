@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.config.ConfigException;
+import dev.hone.config.io.AtomicFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,14 +36,14 @@ class OutFolderTest {
     void aUsersFileWithANameOfARunIsRefusedWithoutAChange(String name) throws IOException {
         write(name);
         assertRefused(OutFiles.RUN, name);
-        assertThat(RunFiles.names(folder)).hasSize(1);
+        assertThat(AtomicFiles.names(folder)).hasSize(1);
     }
 
     @Test
     void otherNamesAreAcceptedAndAnIdleClaimLeavesNoTrace() throws IOException {
         for (String name : List.of("model/notes.txt", "data/pairs.jsonl", "checkpoint-1/.DS_Store")) { write(name); }
         claim(OutFiles.RUN).close();
-        assertThat(RunFiles.names(folder)).containsExactlyInAnyOrder("model", "data", "checkpoint-1");
+        assertThat(AtomicFiles.names(folder)).containsExactlyInAnyOrder("model", "data", "checkpoint-1");
     }
 
     @Test

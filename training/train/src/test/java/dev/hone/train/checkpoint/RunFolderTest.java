@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.tensor.collective.Collective;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,7 +77,7 @@ class RunFolderTest {
                 "reference/0123456789abcdef0123456789abcdef/0123456789abcdef0123456789abcdef.safetensors")) {
             write(left);
         }
-        try (CheckpointStore store = CheckpointStore.open(folder, 5, CheckpointSamples.NO_WARNING)) {
+        try (CheckpointStore store = CheckpointStore.open(folder, 5, CheckpointSamples.NO_WARNING, Collective.ALONE)) {
             CheckpointSamples.save(store, 1, 2);
         }
         List<String> usersFiles = List.of("data.jsonl", "model/notes.txt", "reference/paper.pdf",
@@ -85,7 +87,7 @@ class RunFolderTest {
         run.clear();
         assertThat(files()).contains("model/adapter_config.json", "critic/config.json").doesNotContain("manifest.json");
         assertThat(run.finished()).isEmpty();
-        run.put("model", place -> RunFiles.replace(place.resolve("config.json"), new byte[1]));
+        run.put("model", place -> AtomicFiles.replace(place.resolve("config.json"), new byte[1]));
         run.removeEarlier();
         assertThat(run.finished()).containsExactly(folder.resolve("model"));
         assertThat(files()).containsExactlyElementsOf(
@@ -102,7 +104,7 @@ class RunFolderTest {
             throw new IllegalStateException("torn");
         })).hasMessage("torn");
         assertThat(files()).containsExactly("model/adapter_config.json", "model/notes.txt");
-        run.put("model", place -> RunFiles.replace(place.resolve("config.json"), new byte[1]));
+        run.put("model", place -> AtomicFiles.replace(place.resolve("config.json"), new byte[1]));
         assertThat(files()).containsExactly("model/config.json", "model/notes.txt");
     }
 

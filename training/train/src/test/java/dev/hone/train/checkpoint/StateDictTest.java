@@ -22,7 +22,8 @@ class StateDictTest {
             StateDict whole = StateDict.ofValues(Map.of("own", "text")).with("part", part)
                     .with("party", StateDict.ofTensors(Map.of("w", moment)));
             assertThat(whole.tensors()).containsOnlyKeys("part/w.moment", "part/inner/rows", "party/w");
-            CheckpointState state = new CheckpointState(1, 0, 0, whole.values());
+            CheckpointState state = new CheckpointState(1, 0, 0, OptionalDouble.empty(), OptionalDouble.empty(),
+                    whole.values());
             StateDict again = new StateDict(state.values(), whole.tensors()).part("part");
             assertThat(again.whole("step")).isEqualTo(3);
             assertThat(again.number("mean")).isNaN();

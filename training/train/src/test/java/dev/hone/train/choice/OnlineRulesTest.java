@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OnlineRulesTest {
-    private static final Optional<RlhfStage> STAGE = Optional.of(new RlhfStage.Policy(40));
+    private static final Optional<RlhfStage> STAGE = Optional.of(new RlhfStage.Policy(40, OptionalInt.empty()));
 
     private static Map<String, Object> choose(int prompts, int gpus, Optional<RlhfStage> stage, Map<String, ?> flags) {
         Map<String, Object> given = new HashMap<>(flags);

@@ -74,7 +74,7 @@ class RecordedChoicesTest {
             cases.add(new Case(first.isEmpty() ? "texts" : "pairs", "reward-bins",
                     new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false,
                             rows,
-                            rows, List.of(), Optional.of(new ClassNames(columns, samples)))));
+                            rows, List.of(), Optional.of(new ClassNames(columns, samples, List.of(), false)))));
         }
         return cases;
     }

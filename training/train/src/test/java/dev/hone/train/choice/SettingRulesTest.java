@@ -224,14 +224,14 @@ class SettingRulesTest {
     @CsvSource({"385, 77, '', only", "1500, 150, '', only", "1540, 77, '', only", "1540, 20, '', first",
             "1540, 20, target_accuracy, only", "385, 77, max_steps, first"})
     void anEncoderStaysFrozenOnFewRows(int rows, int classes, String given, String headFit) {
-        ClassColumns columns = new ClassColumns("text", "label");
+        ClassColumns columns = new ClassColumns("", "text", "label", false);
         List<Sample> samples = IntStream.range(0, rows)
                 .mapToObj(row -> new Sample(new Passage.Plain(""), List.of(new Passage.Plain("t" + row)), Map.of(),
                         Map.of("label", "c" + row % classes), Origin.NOWHERE))
                 .toList();
         Task task = new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false,
                 rows, rows, List.of(),
-                Optional.of(new ClassNames(columns, samples)));
+                Optional.of(new ClassNames(columns, samples, List.of(), false)));
         Map<String, Object> chosen = SettingRules
                 .choose(task,
                         new ModelProfile((long) 22e6, 384, Stacks.ENCODER, 9e7, 8e9, 0, 1, false, true, 1,

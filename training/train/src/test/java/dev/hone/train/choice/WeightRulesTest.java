@@ -21,7 +21,7 @@ class WeightRulesTest {
         RlhfStage stage = switch (method) {
             case "sft" -> new RlhfStage.Sft(rows);
             case "reward" -> new RlhfStage.RewardModel();
-            default -> new RlhfStage.Policy(100);
+            default -> new RlhfStage.Policy(100, OptionalInt.empty());
         };
         return SettingRules.choose(Objectives.find(method).orElseThrow(),
                 SettingRulesTest.task(stage.supervision(), rows, AnswerForm.LONG), model, given, true,

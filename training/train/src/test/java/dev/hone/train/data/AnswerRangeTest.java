@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.train.spoiled.SpoiledAnswers;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AnswerRangeTest {
@@ -14,7 +15,7 @@ class AnswerRangeTest {
 
     @Test
     void usualAnswersHaveNoExcess() {
-        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0, 1, 1));
+        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0, 1, 1, Optional.empty(), false));
         assertThat(range.excess(" " + USUAL + "\n")).isZero();
         assertThat(range.excess(USUAL.substring(0, 25))).isZero();
     }
@@ -41,10 +42,12 @@ class AnswerRangeTest {
         String fact = "The old bridge has nine arches of grey stone.";
         String prompt = "Fact: " + fact + "\nUser: What is it like?";
 
-        assertThat(new AnswerRange(1, 99, 0, 0, 1).excess(prompt, fact)).isGreaterThan(0.5);
-        assertThat(new AnswerRange(1, 99, 0, 0.25, 1).excess(fact, "Well, " + fact)).isEqualTo(0.5);
-        assertThat(new AnswerRange(1, 99, 0, 0.5, 1).excess(prompt, fact)).isZero();
-        assertThat(new AnswerRange(1, 99, 0, 0, 1).excess(prompt, "What is it like? It has nine arches.")).isZero();
+        assertThat(new AnswerRange(1, 99, 0, 0, 1, Optional.empty(), false).excess(prompt, fact)).isGreaterThan(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.25, 1, Optional.empty(), false).excess(fact, "Well, " + fact))
+                .isEqualTo(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.5, 1, Optional.empty(), false).excess(prompt, fact)).isZero();
+        assertThat(new AnswerRange(1, 99, 0, 0, 1, Optional.empty(), false).excess(prompt,
+                "What is it like? It has nine arches.")).isZero();
     }
 
     @Test

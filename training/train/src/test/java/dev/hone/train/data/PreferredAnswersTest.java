@@ -13,6 +13,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.online.collect.OutlierPenalty;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,7 +115,7 @@ class PreferredAnswersTest {
 
     @Test
     void withoutARangeOfCallsACallIsFree() {
-        AnswerRange stored = new AnswerRange(8, 17, 0, 0, 0);
+        AnswerRange stored = new AnswerRange(8, 17, 0, 0, 0, Optional.empty(), false);
         List<Preferred> call = List.of(preferred("Hi", "", "", "lamp", new Random(0)));
 
         assertThat(paying(stored, call)).isZero();

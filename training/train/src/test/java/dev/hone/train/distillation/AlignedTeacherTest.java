@@ -40,7 +40,8 @@ class AlignedTeacherTest {
                         Models.decoder(Golden.path("distill", "runs", "teacher"), DType.FLOAT32, Device.CPU))) {
             int[] all = IntStream.range(0, student.vocabulary()).toArray();
             AlignedTeacher beside = new AlignedTeacher(teacher,
-                    new CommonTokens(all, all, new int[0], new int[0], Set.of()), AlignedTeacherTest::alignment,
+                    new CommonTokens(all, all, new int[0], new int[0], Set.of(), Optional.empty()),
+                    AlignedTeacherTest::alignment,
                     gold.joining());
             TokenStep step = new TokenStep(student, new TeacherLoss<>(beside, gold), ForwardOptions.PLAIN);
             double expected = share * loss(step, List.of(SHORT)) + (1 - share) * loss(step, List.of(LONG));
@@ -52,6 +53,6 @@ class AlignedTeacherTest {
 
     @SafeVarargs
     private static double loss(TokenStep step, List<Example>... microbatches) {
-        return step.evaluate(new Batch(List.of(microbatches), 0, List.of())).loss();
+        return step.evaluate(new Batch(List.of(microbatches), 0, List.of(), Map.of())).loss();
     }
 }

@@ -49,11 +49,11 @@ class DistillationGoldenTest {
                 ReferenceModel teacher = ReferenceModel.of(model(options.get("teacher")));
                 Fixture batches = Fixture.open(RUNS.resolve(name).resolve("batches.safetensors"))) {
             TeacherLoss<TeacherInputs> loss = new TeacherLoss<>(new TeacherModel(teacher, Optional.empty()),
-                    new Gkd(options.get("beta").asDouble()));
+                    new Gkd(options.get("beta").asDouble(), 0, true));
             replay(name, student, new TokenStep(student, loss, ForwardOptions.PLAIN), step -> name.startsWith("gkd")
                     ? TrainerGoldenTest.batch(batches, step, golden.get("gradient_accumulation_steps").asInt())
-                    : new Batch(List.of(answers(batches, step, "input_ids").keySet().stream().toList()), 0,
-                            List.of()));
+                    : new Batch(List.of(answers(batches, step, "input_ids").keySet().stream().toList()), 0, List.of(),
+                            Map.of()));
         }
     }
 
@@ -69,7 +69,7 @@ class DistillationGoldenTest {
                 Fixture batches = Fixture.open(RUNS.resolve(name).resolve("batches.safetensors"))) {
             Map<IntBuffer, int[]> longer = new HashMap<>();
             try (FollowingCopy teacher = new FollowingCopy("teacher", model(options.get("student")), student,
-                    options.path("teacher_update_rate").asDouble(0), 1)) {
+                    options.path("teacher_update_rate").asDouble(0), 1, false)) {
                 TokenStep steps = new TokenStep(student, new TeacherLoss<>(new TeacherModel(
                         ReferenceModel.itself(teacher.decoder()), Optional.of(new TeacherPrompts(longer))), sdft),
                         ForwardOptions.PLAIN);
@@ -77,7 +77,7 @@ class DistillationGoldenTest {
                     Map<Example, int[]> rows = answers(batches, step, "teacher_input_ids");
                     rows.forEach((row, read) -> longer.put(IntBuffer.wrap(AnswerWriter.prompt(row)),
                             Arrays.copyOf(read, read.length - AnswerWriter.answer(row).length)));
-                    return new Batch(List.of(List.copyOf(rows.keySet())), 0, List.of());
+                    return new Batch(List.of(List.copyOf(rows.keySet())), 0, List.of(), Map.of());
                 });
             }
         }

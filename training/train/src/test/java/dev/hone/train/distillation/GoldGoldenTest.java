@@ -28,7 +28,6 @@ import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.train.distillation.AlignedTeacher.CommonTokens;
 import dev.hone.train.distillation.AlignedTeacher.Places;
-import dev.hone.train.distillation.AlignedTeacher.Projection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,7 +70,8 @@ class GoldGoldenTest {
             }
             CommonTokens common = new CommonTokens(golden.ints("common_student_ids"), golden.ints("common_teacher_ids"),
                     rest(golden.ints("common_student_ids"), (int) leaf.size(2)),
-                    rest(golden.ints("common_teacher_ids"), (int) teacher.logits().size(2)), Set.of());
+                    rest(golden.ints("common_teacher_ids"), (int) teacher.logits().size(2)), Set.of(),
+                    Optional.empty());
             Gold gold = new Gold(options.get("uld_use_hybrid_loss").asBoolean(),
                     bayesian ? Gold.Merge.BAYESIAN : Gold.Merge.OBSERVED,
                     options.get("uld_distillation_weight").asDouble(),
@@ -110,7 +110,8 @@ class GoldGoldenTest {
         }
         try (Fixture golden = Fixture.open(Golden.path("distill", "xtoken.safetensors")); Scope scope = Scope.open()) {
             TokenMap map = map(golden.ints("indices"), golden.get("likelihoods"));
-            CommonTokens none = new CommonTokens(new int[0], new int[0], new int[0], new int[0], Set.of());
+            CommonTokens none = new CommonTokens(new int[0], new int[0], new int[0], new int[0], Set.of(),
+                    Optional.empty());
             CommonTokens common = gold.pairsByMap()
                     ? none.paired(map, (int) golden.get("student_logits").size(2),
                             (int) golden.get("teacher_logits").size(2))
@@ -162,7 +163,7 @@ class GoldGoldenTest {
                     Vocabulary.read(other),
                     teacher.decoder().vocabulary());
             CommonTokens common = new CommonTokens(all.student(), all.teacher(), all.studentRest(), all.teacherRest(),
-                    Set.of());
+                    Set.of(), Optional.empty());
             AlignedTeacher beside = new AlignedTeacher(teacher, common, ids -> aligned.get(IntBuffer.wrap(ids)),
                     Joining.FIRST_LATE);
             DistillationGoldenTest.replay(name, student,
@@ -175,7 +176,7 @@ class GoldGoldenTest {
                             aligned.put(IntBuffer.wrap(students.get(i).ids()),
                                     students.get(i).alignment(teachers.get(i)));
                         }
-                        return new Batch(List.of(rows), 0, List.of());
+                        return new Batch(List.of(rows), 0, List.of(), Map.of());
                     });
         }
     }

@@ -40,9 +40,12 @@ class MemoryFallbackTest {
     private double[] steps(Collective ranks, boolean sharded, int fitting) {
         List<Example> rows = IntStream.range(0, 8).mapToObj(row -> Example.of(new int[]{row + 1},
                 List.of(new Random(row).ints(17 - row, 0, 100).toArray()))).toList();
-        Batch batch = new Batch(List.of(rows), 0, IntStream.rangeClosed(1, 8).mapToObj(row -> "row " + row).toList());
+        Batch batch = new Batch(List.of(rows), 0, IntStream.rangeClosed(1, 8).mapToObj(row -> "row " + row).toList(),
+                Map.of());
         try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
-                Shards shards = sharded ? Shards.of(ranks, policy.parameters()) : Shards.whole(ranks);
+                Shards shards = sharded
+                        ? Shards.of(ranks, ranks, parameter -> 0, policy.parameters())
+                        : Shards.whole(ranks);
                 Optimizer optimizer = ConfigReader.record(LearningSettings.class, Map.of("optim", "sgd"))
                         .optimizer(new ParameterGroups(policy.parameters(), _ -> 1, _ -> true, OptimizerMemory.RESIDENT,
                                 shards))) {
@@ -52,7 +55,7 @@ class MemoryFallbackTest {
                     tape.last(() -> { throw new RuntimeException("CUDA out of memory. Tried to allocate 2 MiB"); });
                 }
                 return embedded;
-            }, 0, ActivationMemory.RESIDENT, false, gradients);
+            }, 0, ActivationMemory.RESIDENT, false, gradients, true, Optional.empty());
             Trainer trainer = new Trainer(policy.parameters(),
                     new TokenStep(policy, new Sft(Sft.LossType.NLL, 0), options), List.of(), optimizer,
                     new Trainer.Plan(_ -> 1, 0.1, 0, 1, 1, gradients), Optional.empty(), Optional.empty(),

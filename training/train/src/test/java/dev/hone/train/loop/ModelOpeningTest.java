@@ -77,7 +77,8 @@ class ModelOpeningTest {
     @Test
     void aRewardAdapterIsPooledAsBeforeUnlessAnotherWayIsGiven() {
         ModelOpening opening = opening(rewardAdapter(), "lora");
-        HeadOptions last = new HeadOptions(1, Optional.of(Pooling.LAST), OptionalInt.empty(), Optional.empty(), 1);
+        HeadOptions last = new HeadOptions(1, Optional.of(Pooling.LAST), OptionalInt.empty(), Optional.empty(), 1,
+                false);
         try (RewardModel more = opening.scorer(ONE, DType.FLOAT32, Device.CPU);
                 RewardModel otherwise = opening.scorer(last, DType.FLOAT32, Device.CPU)) {
             assertThat(more.pooling()).isEqualTo(Pooling.MEAN);

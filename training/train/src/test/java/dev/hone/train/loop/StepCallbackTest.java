@@ -19,7 +19,7 @@ import dev.hone.train.optim.ParameterGroups;
 import org.junit.jupiter.api.Test;
 
 class StepCallbackTest {
-    private static final Batch BATCH = new Batch(List.of(List.of()), 0, List.of());
+    private static final Batch BATCH = new Batch(List.of(List.of()), 0, List.of(), Map.of());
 
     private final List<String> calls = new ArrayList<>();
 

@@ -95,10 +95,10 @@ public class TrainerGoldenTest {
             Optimizer optimizer,
             JsonNode options) {
         double rate = options.get("learning_rate").asDouble();
-        return new Trainer(parameters, trainStep, optimizer,
+        return new Trainer(parameters, trainStep, List.of(), optimizer,
                 new Trainer.Plan(learning(options).schedule(options.get("max_steps").asLong()), rate,
                         options.path("max_grad_norm").asDouble(1), 1, 1, GradientSum.NONE),
-                Optional.empty(), Optional.empty());
+                Optional.empty(), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {}));
     }
 
     private static LearningSettings learning(JsonNode options) {
@@ -126,7 +126,7 @@ public class TrainerGoldenTest {
                     new Example(unpadded(batches.ints(prefix + "input_ids"), batches.ints(prefix + "attention_mask"),
                             batches.ints(prefix + "labels"), width))));
         }
-        return new Batch(microbatches, 0, List.of());
+        return new Batch(microbatches, 0, List.of(), Map.of());
     }
 
     private static Packed unpadded(int[] ids, int[] mask, int[] labels, int width) {

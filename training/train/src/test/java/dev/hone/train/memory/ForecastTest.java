@@ -145,7 +145,7 @@ class ForecastTest {
 
     private static ParameterPlan chosen(Model model, int layers) {
         return ParameterPlan.of(model,
-                ConfigReader.record(LearningSettings.class, Map.of("num_layers_unfrozen", layers)));
+                ConfigReader.record(LearningSettings.class, Map.of("num_layers_unfrozen", layers)), 0);
     }
 
     private static Forecast planned(String objective, String... settings) {
@@ -182,8 +182,8 @@ class ForecastTest {
 
     @Test
     void soDoesOneOfVirtualTokens() {
-        for (AdapterSpec spec : List.of(new PromptSpec(7, new PromptSpec.Random()),
-                new PrefixSpec(7, OptionalInt.empty()))) {
+        for (AdapterSpec spec : List.of(new PromptSpec(7, new PromptSpec.Random(), List.of()),
+                new PrefixSpec(7, OptionalInt.empty(), List.of()))) {
             String mode = spec instanceof PromptSpec ? "prompt_tuning" : "prefix_tuning";
             try (Decoder policy = Models.decoder(MODEL, DType.FLOAT32, Device.CPU);
                     Adapter adapter = Adapter.fresh(policy, spec, "base", 1)) {
@@ -272,11 +272,11 @@ class ForecastTest {
     void ofSeveralDevicesThePlanNamesTheLargest(int devices) throws Exception {
         List<Double> kept = RankThreads.run(devices, ranks -> {
             try (Decoder model = Models.decoder(MODEL, DType.FLOAT32, Device.CPU);
-                    Shards shards = Shards.of(ranks, model.parameters())) {
+                    Shards shards = Shards.of(ranks, ranks, parameter -> 0, model.parameters())) {
                 double owned = numbers(model.parameters().stream().filter(shards::owns).toList());
                 Parameter embedding = model.parameters().getFirst(); // its gradient is there until the end
                 double others = shards.owns(embedding) ? 0 : embedding.value().count();
-                shards.spread(model.parameters(), List.of(model));
+                shards.spread(model.parameters(), List.of(model), rank -> true);
                 double weights = numbers(
                         model.parameters().stream().filter(each -> !each.value().isSharded()).toList());
                 shards.meet();

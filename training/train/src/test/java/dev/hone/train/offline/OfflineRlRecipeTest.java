@@ -90,7 +90,7 @@ class OfflineRlRecipeTest {
     }
 
     private static Batch batch(int microbatchTokens) {
-        return new Batch(EpochBatches.inOrder(rows(), microbatchTokens), 0, List.of());
+        return new Batch(EpochBatches.inOrder(rows(), microbatchTokens), 0, List.of(), Map.of());
     }
 
     /** The formula, token by token in double precision, from what model and heads say of each row alone. */

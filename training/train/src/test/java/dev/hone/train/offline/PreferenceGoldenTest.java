@@ -18,7 +18,9 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.TestDevice;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.Label;
@@ -68,7 +70,8 @@ class PreferenceGoldenTest {
             try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
                     Decoder reference = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
                     Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
-                CompletionReader reader = new CompletionReader(policy, ForwardOptions.PLAIN, Optional.empty(), 1);
+                CompletionReader reader = new CompletionReader(policy, ForwardOptions.PLAIN, Optional.empty(), 1,
+                        TokenStatistic.ALL);
                 if (objective instanceof UnpairedObjective judged) {
                     replay(run, policy, new SequenceStep<>(new UnpairedInputBuilder(reader), judged),
                             prefix -> judged(batches, prefix, reference));
@@ -116,7 +119,7 @@ class PreferenceGoldenTest {
                 for (int micro = 0; micro < accumulation; micro++) {
                     microbatches.add(source.rows("step" + step + ".micro" + micro + "."));
                 }
-                StepReport report = trainer.step(new Batch(microbatches, 0, List.of())).report();
+                StepReport report = trainer.step(new Batch(microbatches, 0, List.of(), Map.of())).report();
                 compare(report, golden, step);
             }
         }
@@ -166,7 +169,7 @@ class PreferenceGoldenTest {
             boolean sharesPrompt) {
         return new CompletionReader(reference, 1).withReference(encodedPairs(batches, prefix).stream()
                 .map(pair -> PreferenceRecipe.pair(pair, objective.needs()).shared(sharesPrompt)).toList(),
-                new Microbatches(100));
+                new Microbatches(100, Collective.ALONE));
     }
 
     private static List<Example> judged(Fixture batches, String prefix, Decoder reference) {
@@ -175,10 +178,10 @@ class PreferenceGoldenTest {
         CompletionReader references = new CompletionReader(reference, 1);
         List<Example> others = references.withReference(
                 rows(batches, prefix, "KL_").stream().map(row -> answer(row, Map.of())).toList(),
-                new Microbatches(100));
+                new Microbatches(100, Collective.ALONE));
         List<Example> rows = references.withReference(IntStream.range(0, encoded.size())
                 .mapToObj(i -> answer(encoded.get(i), Map.of(Label.DESIRABLE, List.of((double) labels[i])))).toList(),
-                new Microbatches(100));
+                new Microbatches(100, Collective.ALONE));
         return IntStream.range(0, rows.size()).mapToObj(i -> rows.get(i).withMismatched(others.get(i))).toList();
     }
 

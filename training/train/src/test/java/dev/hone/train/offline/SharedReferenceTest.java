@@ -75,7 +75,7 @@ class SharedReferenceTest {
         try (Decoder policy = opening.policy(dtype, Device.CPU, HubTokenizer.load(RecipeRuns.POLICY));
                 Decoder whole = opening.frozen(RecipeRuns.POLICY,
                         dtype, Device.CPU)) {
-            ParameterPlan.of(policy, settings.learning());
+            ParameterPlan.of(policy, settings.learning(), 0);
             float[] expected = said(whole);
             try (Decoder reference = opening.reference(RecipeRuns.POLICY, policy)) {
                 List<Parameter> unshared = reference.parameters().stream()
@@ -102,7 +102,7 @@ class SharedReferenceTest {
         JobSettings settings = settings(line.isEmpty() ? new String[0] : line.split(" "));
         ModelOpening opening = ModelOpening.of(settings);
         try (Decoder policy = opening.policy(DType.FLOAT32, Device.CPU, HubTokenizer.load(RecipeRuns.POLICY))) {
-            ParameterPlan.of(policy, settings.learning()).draws(1).ifPresent(draws -> draws.select(0));
+            ParameterPlan.of(policy, settings.learning(), 0).draws(1).ifPresent(draws -> draws.select(0));
             try (Decoder reference = opening.reference(RecipeRuns.POLICY, policy)) {
                 assertThat(reference.borrowed()).isEmpty();
             }

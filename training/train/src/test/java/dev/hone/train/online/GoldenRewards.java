@@ -15,14 +15,17 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.RunningMeanStd;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.offline.CompletionReader;
+import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.NormalisedRewards;
 import dev.hone.train.online.experience.RolloutReader;
@@ -69,8 +72,10 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
         List<List<Integer>> groups = step.groups();
         List<Example> rows = step.rows(true);
         List<Example> said = new RolloutReader(models.policy, 1, ValueBins.NONE,
-                new Microbatches(1000)).read(rows);
-        List<Example> referred = new CompletionReader(models.reference, 1).withReference(rows, new Microbatches(1000));
+                new Microbatches(1000, Collective.ALONE), ModelPlacement.everywhere(Collective.ALONE)).reading(rows)
+                .get();
+        List<Example> referred = new CompletionReader(models.reference, 1).withReference(rows,
+                new Microbatches(1000, Collective.ALONE));
         double[] prices = new double[groups.size() * SIZE];
         for (int i = 0; i < prices.length; i++) {
             float[] behaviour = rows.get(i / SIZE).packed().split(said.get(i / SIZE).column(Column.BEHAVIOUR))
@@ -102,7 +107,8 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
             int from = g * SIZE;
             judged.add(new RolloutGroup(prompt(step.prompts()[groups.get(g).getFirst()], g), rollouts.get(g),
                     scores.totals().subList(from, from + SIZE), List.of(), scores.byName().entrySet().stream().collect(
-                            Collectors.toMap(Map.Entry::getKey, each -> each.getValue().subList(from, from + SIZE)))));
+                            Collectors.toMap(Map.Entry::getKey, each -> each.getValue().subList(from, from + SIZE))),
+                    rollouts.get(g).stream().map(Attempt::of).toList()));
         }
         return new GoldenRewards(judged, scores);
     }

@@ -19,14 +19,18 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.online.step.ImportanceWeights;
 import dev.hone.train.online.step.RolloutInputBuilder;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.run.OnlineRuns;
 import dev.hone.train.run.SftJobTest;
 import org.junit.jupiter.api.Tag;
@@ -81,10 +85,13 @@ class NlpoTest {
                         .with(Column.WEIGHT, new float[]{(float) p[a]}).with(Column.VALUE, new float[1])
                         .with(Column.RETURN, new float[1]));
             }
-            TrainStep.Result result = new SequenceStep<>(new RolloutInputBuilder(model, ForwardOptions.PLAIN,
-                    new RolloutInputBuilder.Reading(TEMPERATURE, 1, false, ValueBins.NONE)),
+            TrainStep.Result result = new SequenceStep<>(
+                    new RolloutInputBuilder(model, ForwardOptions.PLAIN,
+                            new RolloutInputBuilder.Reading(TEMPERATURE, 1, false, ValueBins.NONE, Optional.empty(),
+                                    ImportanceWeights.of(Corrections.NONE)),
+                            ModelPlacement.everywhere(Collective.ALONE)),
                     new Ppo(0.2, 0.2, 0, 0, 10))
-                    .train(new Batch(List.of(draws), 0, List.of()), 1, 0);
+                    .train(new Batch(List.of(draws), 0, List.of(), Map.of()), 1, 0);
 
             assertThat(result.loss()).isCloseTo(-expected / 3, within(1e-6));
             assertThat(result.metrics().reported().get("mask/size")).isEqualTo(3);

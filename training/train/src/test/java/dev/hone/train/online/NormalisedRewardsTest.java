@@ -14,12 +14,14 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.NormalisedRewards;
 import dev.hone.train.run.OnlineRuns;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.TrainingJob;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,10 +70,12 @@ class NormalisedRewardsTest {
     void theOutlierPenaltyCountsInStandardDeviationsAndAMissingScoreAddsNothing() {
         List<NamedReward> rewards = List.of(new NamedReward("some", OnlineRuns.EVEN, 2),
                 NamedReward.of("flat", OnlineRuns.EVEN),
-                new NamedReward("outliers", new OutlierPenalty(new AnswerRange(1, 9, 0, 0, 1)), 70));
+                new NamedReward("outliers", new OutlierPenalty(new AnswerRange(1, 9, 0, 0, 1, Optional.empty(), false)),
+                        70));
         RolloutGroup group = new RolloutGroup(new PromptRow(0, Sample.dialogue(Message.user("")), new int[]{1}),
                 List.of(), scores(0, 0, 0, 0), List.of(), Map.of("some", scores(10, 20, 30, Double.NaN), "flat",
-                        scores(5, 5, 5, 5), "outliers", scores(0, -0.1, 0, 0)));
+                        scores(5, 5, 5, 5), "outliers", scores(0, -0.1, 0, 0)),
+                List.of());
         assertThat(new NormalisedRewards(rewards, 4).apply(group).scores().stream().mapToDouble(Score::total).toArray())
                 .containsExactly(new double[]{-2, -0.4, 2, 0}, within(1e-4));
     }

@@ -39,6 +39,7 @@ import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.experience.AdvantageMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
+import dev.hone.train.online.step.ImportanceWeights;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.plan.AdvantagePlan;
@@ -87,7 +88,9 @@ class RolloutGoldenTest {
                 try (Optimizer optimizer = replay.optimizer) {
                     for (int step = 0; step < golden.get("history").size() && has(golden, step); step++) {
                         List<Example> rows = GoldenRollouts.of(batches, step).rows(sharesPrompt);
-                        replay.step(new Batch(EpochBatches.inOrder(rows, sharesPrompt ? 70 : 10_000), 0, List.of()),
+                        replay.step(
+                                new Batch(EpochBatches.inOrder(rows, sharesPrompt ? 70 : 10_000), 0, List.of(),
+                                        Map.of()),
                                 step);
                     }
                 }
@@ -113,7 +116,7 @@ class RolloutGoldenTest {
                             ? Optional.of(ReferenceModel.itself(reference))
                             : Optional.empty(),
                     method, GoldenRewards.totals(weights(golden), method), Corrections.NONE, OptimalValues.NONE,
-                    rollouts(golden), new Microbatches(50),
+                    rollouts(golden), new Microbatches(50, Collective.ALONE),
                     ModelPlacement.everywhere(Collective.ALONE),
                     true);
             try (Optimizer optimizer = replay.optimizer) {
@@ -154,7 +157,8 @@ class RolloutGoldenTest {
             Optimizer optimizer = TrainerGoldenTest.optimizer(options, model.parameters());
             RolloutInputBuilder builder = new RolloutInputBuilder(model, ForwardOptions.PLAIN,
                     new RolloutInputBuilder.Reading(1, options.get("max_completion_length").asInt(), false,
-                            ValueBins.NONE));
+                            ValueBins.NONE, Optional.empty(), ImportanceWeights.of(Corrections.NONE)),
+                    ModelPlacement.everywhere(Collective.ALONE));
             return new Replay(golden, model, optimizer, TrainerGoldenTest.trainer(model.parameters(),
                     new SequenceStep<>(builder, objective(golden)), optimizer, options), new HashSet<>());
         }

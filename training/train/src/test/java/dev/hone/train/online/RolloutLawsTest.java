@@ -54,11 +54,13 @@ import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
+import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.AdvantageMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.RolloutReader;
+import dev.hone.train.online.step.ImportanceWeights;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.plan.AdvantagePlan;
 import dev.hone.train.plan.Corrections;
@@ -171,11 +173,14 @@ class RolloutLawsTest {
             Objective<RolloutInputs> objective = objective(line);
             boolean entropy = objective.needs().contains(dev.hone.objective.Need.ENTROPY);
             try (ActorCritic model = model(kind)) {
-                SequenceStep<RolloutInputs> trainStep = new SequenceStep<>(new RolloutInputBuilder(model,
-                        ForwardOptions.PLAIN, new RolloutInputBuilder.Reading(COLD, LIMIT, entropy, kind.bins())),
+                SequenceStep<RolloutInputs> trainStep = new SequenceStep<>(
+                        new RolloutInputBuilder(model, ForwardOptions.PLAIN,
+                                new RolloutInputBuilder.Reading(COLD, LIMIT, entropy, kind.bins(), Optional.empty(),
+                                        ImportanceWeights.of(Corrections.NONE)),
+                                ModelPlacement.everywhere(Collective.ALONE)),
                         objective);
                 TrainStep.Result result = trainStep
-                        .train(new Batch(EpochBatches.inOrder(rows, microbatchTokens), 0, List.of()), 1, 0);
+                        .train(new Batch(EpochBatches.inOrder(rows, microbatchTokens), 0, List.of(), Map.of()), 1, 0);
                 return new Taken(result.loss(), result.metrics().reported(), gradients(model.parameters()));
             }
         }
@@ -249,7 +254,8 @@ class RolloutLawsTest {
             assertThat(computed.tokens()).as("a repeated completion keeps its last row").isEqualTo(6 + LIMIT + 2 + 3);
             assertThat(DistinctTargets.of(sequences, computed).rows().predicted()).isEqualTo(LIMIT + 2);
             CompletionReader reference = new CompletionReader(model.policy(), COLD);
-            near(reference.sampledLogProbs(rows, new Microbatches(99)), reference.logProbs(rows, new Microbatches(99)));
+            near(reference.sampledLogProbs(rows, new Microbatches(99, Collective.ALONE)),
+                    reference.logProbs(rows, new Microbatches(99, Collective.ALONE)));
         }
     }
 
@@ -293,7 +299,8 @@ class RolloutLawsTest {
 
     private static List<float[]> said(ActorCritic model, Kind kind, boolean sharesPrompt,
             Column what) {
-        return new RolloutReader(model, COLD, kind.bins(), new Microbatches(30)).read(rows(sharesPrompt, false))
+        return new RolloutReader(model, COLD, kind.bins(), new Microbatches(30, Collective.ALONE),
+                ModelPlacement.everywhere(Collective.ALONE)).reading(rows(sharesPrompt, false)).get()
                 .stream().map(row -> row.packed().split(row.column(what)))
                 .flatMap(List::stream)
                 .toList();
@@ -313,11 +320,13 @@ class RolloutLawsTest {
                 Scope scope = Scope.open()) {
             for (Parameter parameter : other.parameters()) { parameter.value().copyFrom(parameter.value().mul(0.9)); }
             List<Example> rows = rows(false, false);
-            List<List<float[]>> distances = new RolloutReader(model, COLD, ValueBins.NONE, new Microbatches(20))
+            List<List<float[]>> distances = new RolloutReader(model, COLD, ValueBins.NONE,
+                    new Microbatches(20, Collective.ALONE), ModelPlacement.everywhere(Collective.ALONE))
                     .divergence(rows,
                             ReferenceModel.itself(other));
             List<float[]> logProbs = said(model, Kind.NONE, false, Column.BEHAVIOUR);
-            List<Example> referred = new CompletionReader(other, COLD).withReference(rows, new Microbatches(20));
+            List<Example> referred = new CompletionReader(other, COLD).withReference(rows,
+                    new Microbatches(20, Collective.ALONE));
             for (int r = 0; r < rows.size(); r++) {
                 Example row = rows.get(r);
                 TokenBatch one = TokenBatch.of(Packer.join(List.of(row.packed())), other.vocabulary(), Device.CPU);
@@ -402,7 +411,7 @@ class RolloutLawsTest {
                             ConfigReader.record(MeanBaseline.class, Map.of()), ValueBins.NONE, false, false, 0,
                             Optional.empty(), false),
                     UnaryOperator.identity(), Corrections.NONE, OptimalValues.NONE,
-                    ConfigReader.record(RolloutSettings.class, Map.of()), new Microbatches(100),
+                    ConfigReader.record(RolloutSettings.class, Map.of()), new Microbatches(100, Collective.ALONE),
                     ModelPlacement.everywhere(Collective.ALONE), true);
             List<RolloutGroup> groups = List.of(group());
             double first = shaped(maker, groups);
@@ -422,9 +431,9 @@ class RolloutLawsTest {
         int[] prompt = {5, 9, 7};
         int[] ids = {4, 8, 2, 6};
         float[] said = {-0.3f, -0.2f, -0.4f, -0.1f};
+        Rollout rollout = new Rollout(0, 0, prompt, ids, said, said, List.of(), StopReason.LENGTH, Optional.of(""));
         return new RolloutGroup(
                 new PromptRow(0, Sample.dialogue(Message.user("")).at(new Origin(Path.of("none"), 1, "row")), prompt),
-                List.of(new Rollout(0, 0, prompt, ids, said, said, List.of(), StopReason.LENGTH, Optional.of(""))),
-                List.of(new Score.Value(2)), List.of(), Map.of());
+                List.of(rollout), List.of(new Score.Value(2)), List.of(), Map.of(), List.of(Attempt.of(rollout)));
     }
 }

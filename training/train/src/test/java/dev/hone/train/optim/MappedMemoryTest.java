@@ -46,7 +46,7 @@ class MappedMemoryTest {
     }
 
     private static ForwardOptions options(int layers, ActivationMemory memory) {
-        return new ForwardOptions((tape, x, rows) -> x, layers, memory, false, done -> {});
+        return new ForwardOptions((tape, x, rows) -> x, layers, memory, false, done -> {}, true, Optional.empty());
     }
 
     private static Map<String, float[]> gradients(Decoder model, int tokens, ForwardOptions options) {

@@ -35,13 +35,13 @@ class ParameterPlanTest {
     void freezesBelowTheTopLayers() {
         try (Decoder untied = decoder("llama"); Decoder tied = decoder("qwen2_tied")) {
             int layers = untied.layers().size();
-            ParameterPlan plan = ParameterPlan.of(untied, settings("--num_layers_unfrozen", "1"));
+            ParameterPlan plan = ParameterPlan.of(untied, settings("--num_layers_unfrozen", "1"), 0);
             assertThat(plan.frozenLayers()).isEqualTo(layers - 1);
             assertThat(training(untied.parameters())).contains("lm_head.weight", "model.norm.weight")
                     .containsAll(training(untied.layers().getLast())).doesNotContain("model.embed_tokens.weight");
             assertThat(training(untied.layers().getFirst())).isEmpty();
             assertThat(training(untied.layers().getLast())).isNotEmpty();
-            ParameterPlan.of(tied, settings("--num_layers_unfrozen", "0"));
+            ParameterPlan.of(tied, settings("--num_layers_unfrozen", "0"), 0);
             assertThat(training(tied.parameters())).containsExactly("model.norm.weight");
         }
     }
@@ -49,7 +49,7 @@ class ParameterPlanTest {
     @Test
     void everythingTrainsUnlessSaid() {
         try (Decoder model = decoder("llama")) {
-            assertThat(ParameterPlan.of(model, settings()).frozenLayers()).isZero();
+            assertThat(ParameterPlan.of(model, settings(), 0).frozenLayers()).isZero();
             assertThat(model.parameters()).allMatch(Parameter::trainable);
         }
     }
@@ -59,14 +59,14 @@ class ParameterPlanTest {
         try (Decoder model = decoder("llama");
                 RewardModel reward = RewardModel.start(Golden.path("models", "llama"), HeadOptions.reward(1),
                         DType.FLOAT32, Device.CPU)) {
-            ParameterPlan plan = ParameterPlan.of(model, settings("--layerwise_lr_decay", "0.5"));
+            ParameterPlan plan = ParameterPlan.of(model, settings("--layerwise_lr_decay", "0.5"), 0);
             int layers = model.layers().size();
             assertThat(plan.rate(model.head().weight())).isEqualTo(1);
             assertThat(plan.rate(model.layers().getLast().getFirst())).isEqualTo(0.5);
             assertThat(plan.rate(model.layers().getFirst().getFirst())).isEqualTo(Math.pow(0.5, layers));
             assertThat(plan.rate(model.parameters().getFirst())).isEqualTo(Math.pow(0.5, layers + 1));
             ParameterPlan heads = ParameterPlan.of(reward,
-                    settings("--learning_rate", "1e-5", "--head_learning_rate", "1e-3"));
+                    settings("--learning_rate", "1e-5", "--head_learning_rate", "1e-3"), 0);
             assertThat(heads.rate(reward.heads().getFirst())).isCloseTo(100, within(1e-9));
             assertThat(heads.rate(reward.backbone().parameters().getLast())).isEqualTo(1);
         }
@@ -76,7 +76,7 @@ class ParameterPlanTest {
     void drawsAreFunctionsOfSeedAndPeriod() {
         try (Decoder model = decoder("llama_sharded")) {
             ParameterPlan plan = ParameterPlan.of(model,
-                    settings("--lisa_activated_layers", "1", "--lisa_interval_steps", "3"));
+                    settings("--lisa_activated_layers", "1", "--lisa_interval_steps", "3"), 0);
             LisaLayers draws = plan.draws(7).orElseThrow();
             LisaLayers again = plan.draws(7).orElseThrow();
             assertThat(plan.frozenLayers()).isZero();
@@ -97,7 +97,7 @@ class ParameterPlanTest {
     @Test
     void mistakesAreToldTogether() {
         try (Decoder model = decoder("llama")) {
-            assertThatThrownBy(() -> ParameterPlan.of(model, settings("--num_layers_unfrozen", "99")))
+            assertThatThrownBy(() -> ParameterPlan.of(model, settings("--num_layers_unfrozen", "99"), 0))
                     .isInstanceOf(ConfigException.class).hasMessageContaining("num_layers_unfrozen")
                     .hasMessageContaining("at most " + model.layers().size());
         }

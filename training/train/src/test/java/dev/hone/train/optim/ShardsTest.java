@@ -62,7 +62,7 @@ class ShardsTest {
     /** Weights as values and as masters, and the bytes of the state. */
     private static List<float[]> steps(Collective ranks, LearningSettings settings) {
         List<Parameter> parameters = parameters(DType.BFLOAT16);
-        Shards shards = Shards.of(ranks, parameters);
+        Shards shards = Shards.of(ranks, ranks, parameter -> 0, parameters);
         GradientSum gradients = new GradientSum(shards, parameters, true);
         List<float[]> found = new ArrayList<>();
         try (Optimizer optimizer = settings.optimizer(new ParameterGroups(parameters, each -> 1, each -> true,
@@ -72,7 +72,7 @@ class ShardsTest {
                     int turn = 2 * step + round;
                     gradients.round(round == 1, () -> learn(parameters, turn, ranks));
                 }
-                gradients.finish(parameters);
+                Math.sqrt(gradients.finishGroups(List.of(parameters))[0]);
                 optimizer.step(1e-2, 0.5);
                 parameters.forEach(Parameter::clearGradient);
             }
@@ -112,7 +112,7 @@ class ShardsTest {
                 Tensor places = Tensors.full(1, DType.FLOAT32, count).cumsum(0);
                 List<Parameter> parameters = IntStream.range(0, 8)
                         .mapToObj(i -> new Parameter("weight." + i, Tensors.zeros(DType.FLOAT32, count))).toList();
-                try (Shards shards = Shards.of(ranks, parameters)) {
+                try (Shards shards = Shards.of(ranks, ranks, parameter -> 0, parameters)) {
                     assertThat(shards.buckets(parameters)).hasSize(4)
                             .allSatisfy(bucket -> assertThat(shards.counts(bucket)).containsExactly(count, count));
                     GradientSum gradients = new GradientSum(shards, parameters, true);
@@ -120,7 +120,7 @@ class ShardsTest {
                         parameters.get(i)
                                 .accumulate(ranks.isFirst() ? places.copy() : Tensors.full(i, DType.FLOAT32, count));
                     }
-                    gradients.finish(parameters);
+                    Math.sqrt(gradients.finishGroups(List.of(parameters))[0]);
                     parameters.forEach(each -> each.gradient().ifPresent(each.value()::copyFrom));
                     shards.spread(parameters);
                     for (int i = 0; i < parameters.size(); i++) {
@@ -149,7 +149,7 @@ class ShardsTest {
                 gradients.accept(parameters.subList(0, 1));
                 assertThat(gradients.sentBytes()).isGreaterThan(before);
             });
-            double norm = gradients.finish(parameters);
+            double norm = Math.sqrt(gradients.finishGroups(List.of(parameters))[0]);
             boolean last = parameters.getLast().gradient().isPresent();
             parameters.forEach(Parameter::close);
             return norm + " " + last;
@@ -162,11 +162,11 @@ class ShardsTest {
     void matricesAreHereWhileSomebodyNeedsThem() throws Exception {
         List<String> kept = RankThreads.run(2, ranks -> {
             try (Decoder model = Decoder.load(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
-                    Shards shards = Shards.of(ranks, model.parameters());
+                    Shards shards = Shards.of(ranks, ranks, parameter -> 0, model.parameters());
                     Scope scope = Scope.open()) {
                 List<Tensor> all = model.matrices().stream().flatMap(List::stream).toList();
                 double whole = all.stream().mapToDouble(each -> each.square().sum().item()).sum();
-                shards.spread(model.parameters(), List.of(model));
+                shards.spread(model.parameters(), List.of(model), rank -> true);
                 long[] here = all.stream().filter(each -> !Double.isNaN(each.sum().item())).mapToLong(Tensor::count)
                         .toArray();
                 shards.meet();
@@ -200,7 +200,7 @@ class ShardsTest {
             List<Integer> read = RankThreads.run(2, ranks -> {
                 List<Parameter> local = parameters(DType.FLOAT32);
                 try (Optimizer part = settings.optimizer(new ParameterGroups(local, each -> 1, each -> true,
-                        OptimizerMemory.RESIDENT, Shards.of(ranks, local)))) {
+                        OptimizerMemory.RESIDENT, Shards.of(ranks, ranks, parameter -> 0, local)))) {
                     Map<String, Tensor> given = new HashMap<>(state.tensors());
                     given.keySet().removeIf(name -> !part.reads(name));
                     part.loadStateDict(StateDict.ofTensors(given));

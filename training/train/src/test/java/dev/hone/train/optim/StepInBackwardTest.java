@@ -18,6 +18,7 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.data.Batch;
+import dev.hone.train.loop.MemoryFallback;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.Trainer;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class StepInBackwardTest {
         float[] weight = new float[30];
         Arrays.fill(weight, 1, 30, 1);
         Example row = new Example(new Packed(ids, new int[]{0, 12, 30}, weight));
-        return new Batch(java.util.Collections.nCopies(microbatches, List.of(row)), 0, List.of("row"));
+        return new Batch(java.util.Collections.nCopies(microbatches, List.of(row)), 0, List.of("row"), Map.of());
     }
 
     private static Trainer.Plan plan(double norm) {
@@ -61,10 +62,11 @@ class StepInBackwardTest {
                     false, complete -> {
                         bytes.add(held(model));
                         if (inBackward) { steps.accept(complete); }
-                    });
+                    }, true, Optional.empty());
             TokenStep trainStep = new TokenStep(model, new Sft(Sft.LossType.NLL, 0), options);
-            Trainer trainer = new Trainer(model.parameters(), trainStep, optimizer, plan(0),
-                    inBackward ? Optional.of(steps) : Optional.empty(), Optional.empty());
+            Trainer trainer = new Trainer(model.parameters(), trainStep, List.of(), optimizer, plan(0),
+                    inBackward ? Optional.of(steps) : Optional.empty(), Optional.empty(), Optional.empty(),
+                    new MemoryFallback(false, _ -> {}));
             double norm = 0;
             for (int step = 0; step < 4; step++) {
                 norm = trainer.step(batch(model, step, 1)).report().gradientNorm();
@@ -96,9 +98,10 @@ class StepInBackwardTest {
             List<float[]> before = model.parameters().stream().map(Parameter::value).map(Tensor::toFloats).toList();
             StepInBackward steps = new StepInBackward(optimizer);
             TokenStep trainStep = new TokenStep(model, new Sft(Sft.LossType.NLL, 0),
-                    new ForwardOptions((tape, x, rows) -> x, 0, ActivationMemory.RESIDENT, false, steps));
-            Trainer trainer = new Trainer(model.parameters(), trainStep, optimizer, plan(0),
-                    Optional.of(steps), Optional.empty());
+                    new ForwardOptions((tape, x, rows) -> x, 0, ActivationMemory.RESIDENT, false, steps, true,
+                            Optional.empty()));
+            Trainer trainer = new Trainer(model.parameters(), trainStep, List.of(), optimizer, plan(0),
+                    Optional.of(steps), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {}));
             assertThat(trainer.step(batch(model, 0, 1)).skipped()).isPresent();
             for (int i = 0; i < before.size(); i++) {
                 assertThat(model.parameters().get(i).value().toFloats()).isEqualTo(before.get(i));
@@ -111,8 +114,8 @@ class StepInBackwardTest {
         try (Decoder model = Models.decoder(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU);
                 Optimizer optimizer = optimizer(OptimizerKind.SCHEDULE_FREE_ADAMW, model)) {
             Trainer trainer = new Trainer(model.parameters(),
-                    new TokenStep(model, new Sft(Sft.LossType.NLL, 0), ForwardOptions.PLAIN), optimizer, plan(1),
-                    Optional.empty(), Optional.empty());
+                    new TokenStep(model, new Sft(Sft.LossType.NLL, 0), ForwardOptions.PLAIN), List.of(), optimizer,
+                    plan(1), Optional.empty(), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {}));
             trainer.step(batch(model, 0, 1));
             trainer.step(batch(model, 1, 1));
             Parameter head = model.head().weight();
@@ -129,10 +132,11 @@ class StepInBackwardTest {
                 Optimizer optimizer = optimizer(OptimizerKind.SGD, model)) {
             StepInBackward steps = new StepInBackward(optimizer);
             TokenStep trainStep = new TokenStep(model, new Sft(Sft.LossType.NLL, 0), ForwardOptions.PLAIN);
-            assertThatThrownBy(() -> new Trainer(model.parameters(), trainStep, optimizer, plan(1), Optional.of(steps),
-                    Optional.empty())).hasMessageContaining("max_grad_norm");
-            Trainer trainer = new Trainer(model.parameters(), trainStep, optimizer, plan(0),
-                    Optional.of(steps), Optional.empty());
+            assertThatThrownBy(() -> new Trainer(model.parameters(), trainStep, List.of(), optimizer, plan(1),
+                    Optional.of(steps), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {})))
+                    .hasMessageContaining("max_grad_norm");
+            Trainer trainer = new Trainer(model.parameters(), trainStep, List.of(), optimizer, plan(0),
+                    Optional.of(steps), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {}));
             assertThatThrownBy(() -> trainer.step(batch(model, 0, 2))).hasMessageContaining("2 micro-batches");
         }
     }

@@ -72,11 +72,13 @@ class MetricWindowTest {
         assertThat(rows(kept)).as("the row of step 3 was written early and is made again").containsExactly(true, false,
                 true, false);
         assertThat(rows(kept(whole))).containsExactly(true, true, true, false);
-        assertThat(rows(new CheckpointState(3, 0, 0, Map.of()))).containsExactly(true, true, true, false);
+        assertThat(rows(new CheckpointState(3, 0, 0, OptionalDouble.empty(), OptionalDouble.empty(), Map.of())))
+                .containsExactly(true, true, true, false);
     }
 
     private static CheckpointState kept(MetricWindow window) {
-        return new CheckpointState(3, 0, 0, StateDict.NONE.with(MetricWindow.KEY, window.stateDict()).values());
+        return new CheckpointState(3, 0, 0, OptionalDouble.empty(), OptionalDouble.empty(),
+                StateDict.NONE.with(MetricWindow.KEY, window.stateDict()).values());
     }
 
     /** Whether a row of step 2, one of step 3, an evaluation of step 3 and a row of step 4 stay in the file. */

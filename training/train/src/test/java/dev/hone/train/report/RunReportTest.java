@@ -3,12 +3,13 @@ package dev.hone.train.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.tensor.Machine;
 import dev.hone.train.Markup;
 import dev.hone.train.checkpoint.FileDigest;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
@@ -85,10 +86,11 @@ class RunReportTest {
         RunVerdict verdict = new RunVerdict(RunVerdict.Outcome.MIXED, "Mixed: it rose", List.of(), List.of(
                 check("task", false, 40, 0.1, 0.3), check("alternative/few_shot", false, 20, 0.45, -0.1),
                 check("alternative/nearest_row", true, 40, 0.9, -0.6), check("alternative/coin", false, 40, 0.2, 0.1),
-                new RunVerdict.Check("collapse", false, "no sign in 40 answers"),
-                new RunVerdict.Check("forgetting", false, "not checked: " + EVIL),
-                new RunVerdict.Check("answers", false, "9 words")), List.of(), EVIL, Optional.empty());
-        RunFiles.replace(folder.resolve("verdict.json"), CheckpointJson.bytes(verdict));
+                new RunVerdict.Check("collapse", false, "no sign in 40 answers", Optional.empty()),
+                new RunVerdict.Check("forgetting", false, "not checked: " + EVIL, Optional.empty()),
+                new RunVerdict.Check("answers", false, "9 words", Optional.empty())), List.of(), EVIL,
+                Optional.empty());
+        AtomicFiles.replace(folder.resolve("verdict.json"), CheckpointJson.bytes(verdict));
         WorseAnswers worse = new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", EVIL)),
                 List.of(new RunVerdict.Answer("2+2?", "4", "4", "Three.")));
         worse.write(folder);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.stored.StoredIdentity;
 import dev.hone.stored.StoredRun;
 import dev.hone.tensor.Scope;
@@ -12,7 +13,6 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.checkpoint.FileDigest;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,9 +57,9 @@ class ConvertedRunTest {
     private String resume(Object... flags) { return resume(() -> false, flags); }
 
     private static void edit(Path file, Consumer<ObjectNode> change) {
-        ObjectNode json = CheckpointJson.MAPPER.readTree(RunFiles.read(file)).asObject();
+        ObjectNode json = CheckpointJson.MAPPER.readTree(AtomicFiles.read(file)).asObject();
         change.accept(json);
-        RunFiles.replace(file, CheckpointJson.bytes(json));
+        AtomicFiles.replace(file, CheckpointJson.bytes(json));
     }
 
     /** Changes {@code run.json}, as if the version of the run had written it so. */

@@ -307,7 +307,7 @@ class DistillationRunTest {
         List<String> calls = new ArrayList<>();
         try (Decoder student = Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU)) {
             DistillationRecipe recipe = new DistillationRecipe(RunPlan.of(RecipeRuns.settings("gkd", words)),
-                    new Gkd(0.5));
+                    new Gkd(0.5, 0, true));
             assertThatThrownBy(() -> recipe.prepare(new Noting(calls), student))
                     .isInstanceOf(CancellationException.class);
         }

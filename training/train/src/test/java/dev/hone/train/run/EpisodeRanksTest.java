@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.environment.EnvironmentFactory;
+import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.RecipeRuns;
@@ -26,7 +27,8 @@ class EpisodeRanksTest {
                 "--stop_strings", "e", "--num_generations", "2", "--tensor_parallel_size", "" + parallel);
         RankThreads.run(size, ranks -> Recipes.job(RecipeRuns.settings(command, words),
                 new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks)
-                        .with(new EpisodePlayer(EnvironmentFactory.of(EpisodeTrainingTest.Echo.class))),
+                        .with(new EpisodePlayer(EnvironmentFactory.of(EpisodeTrainingTest.Echo.class),
+                                EpisodeLimits.DEFAULT)),
                 List.of()).run());
     }
 

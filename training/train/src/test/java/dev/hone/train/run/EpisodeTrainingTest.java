@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.Environment;
+import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.environment.Observation;
 import dev.hone.reward.NamedReward;
@@ -53,7 +54,7 @@ class EpisodeTrainingTest {
         words.addAll(List.of(line.split(" ")).subList(1, line.split(" ").length));
         return Recipes.job(RecipeRuns.settings(line.split(" ")[0], words),
                 new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), stop)
-                        .with(new EpisodePlayer(environment)),
+                        .with(new EpisodePlayer(environment, EpisodeLimits.DEFAULT)),
                 List.of(NamedReward.of("even", OnlineRuns.EVEN))).run();
     }
 

@@ -106,7 +106,9 @@ class FastRolloutsTest {
         assertThat(batch(List.of(List.of(row(3, 0), shortest))).microbatches()).containsExactly(List.of(shortest));
     }
 
-    private static Batch batch(List<List<Example>> rows) { return new Batch(rows, 0, List.of()).withoutFlatGroups(); }
+    private static Batch batch(List<List<Example>> rows) {
+        return new Batch(rows, 0, List.of(), Map.of()).withoutFlatGroups();
+    }
 
     private static Example row(int tokens, float advantage) {
         return Example.of(new int[tokens], List.<int[]>of(new int[]{1})).with(Column.ADVANTAGE,

@@ -8,6 +8,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointStore;
 import dev.hone.train.loop.RecipeRuns;
@@ -121,7 +122,7 @@ class OnlineBoundsTest {
         double[] distances = runs.metric("far", "objective/kl");
         assertThat(java.util.Arrays.stream(distances).boxed()).allMatch(kl -> kl <= 2);
         assertThat(distances.length).isGreaterThan((int) summary.steps()).isLessThan(30);
-        try (CheckpointStore store = CheckpointStore.open(folder.resolve("far"), 50, warning -> {});
+        try (CheckpointStore store = CheckpointStore.open(folder.resolve("far"), 50, warning -> {}, Collective.ALONE);
                 Checkpoint kept = store.goodUpTo(summary.steps()).orElseThrow()) {
             assertThat(kept.state().step()).isEqualTo(summary.steps());
             assertThat(kept.model().data("model.norm.weight").mismatch(model("far").data("model.norm.weight")))

@@ -78,12 +78,12 @@ class RankLawsTest {
             try (Decoder whole = Decoder.load(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU);
                     Decoder model = CheckpointSource.leaving(left,
                             () -> Decoder.load(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU));
-                    Shards shards = Shards.of(ranks, model.parameters())) {
+                    Shards shards = Shards.of(ranks, ranks, parameter -> 0, model.parameters())) {
                 List<Tensor> matrices = model.matrices().stream().flatMap(List::stream).toList();
                 assertThat(matrices).hasSameElementsAs(left).noneMatch(Tensor::isPlain);
                 assertThat(RankStart.length(model.parameters())).isEqualTo(RankStart.length(whole.parameters()));
                 assertThat(matrices).noneMatch(Tensor::isPlain);
-                shards.spread(model.parameters(), List.of(model));
+                shards.spread(model.parameters(), List.of(model), rank -> true);
                 List<Tensor> local = matrices.stream().filter(Tensor::isPlain).toList();
                 for (int i = 0; i < whole.parameters().size(); i++) {
                     Tensor value = model.parameters().get(i).value();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.model.StoredManifest;
 import dev.hone.stored.StoredRun;
 import dev.hone.config.Config;
@@ -172,7 +172,7 @@ class TrainingChoiceTest {
     @EnumSource(Supervision.class)
     void theKeysOfAProgramsRunTellItsMethod(Supervision supervision) {
         List<String> keys = Methods.reader(Objectives.find(supervision.method()).orElseThrow()).keys();
-        RunFiles.replace(folder.resolve(StoredManifest.FILE), CheckpointJson
+        AtomicFiles.replace(folder.resolve(StoredManifest.FILE), CheckpointJson
                 .bytes(Map.of("configuration", keys.stream().collect(Collectors.toMap(key -> key, _ -> 1)))));
         assertThat(StoredRun.method(StoredManifest.read(folder)).name()).isEqualTo(supervision.method());
     }
@@ -233,7 +233,8 @@ class TrainingChoiceTest {
     void theStageOfRlhfIsAnInputAndAdviceKeepsItsChoices() throws IOException {
         List<String> words = words(SHORT_ROW, 200, "--logging_steps 5 --reward_model " + model("scorer", 64));
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
-        TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40), reader -> reader.parse(words),
+        TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40, OptionalInt.empty()),
+                reader -> reader.parse(words),
                 site(16, 100));
         assertThat(choice.settings()).containsEntry("max_steps", 72).containsEntry("outlier_penalty", 4.0)
                 .containsEntry("max_completion_length", 64).doesNotContainKeys("logging_steps", "ptx_coef");

@@ -101,7 +101,7 @@ class UnusedSettingsTest {
     void recordsFromCodeAreComparedWithTheDefaults() {
         JobSettings read = settings("sft", "--momentum 0.9");
         assertThat(warnings(new JobSettings(read.model(), read.data(), read.training(), read.learning(), read.adapter(),
-                read.run(), read.own()), PLAIN)).singleElement().asString().startsWith("momentum ");
+                read.run(), read.own(), Map.of()), PLAIN)).singleElement().asString().startsWith("momentum ");
     }
 
     @Test

@@ -39,11 +39,12 @@ class EarlierModelTest {
     void afterFullTrainingTheFirstModelIsQuantisedToFit() {
         double room = GpuWeights.bytes(GpuWeights.count(BASE), DType.FLOAT32, Quantisation.INT8);
         try (Decoder policy = Decoder.load(BASE, DType.FLOAT32, Device.CPU);
-                EarlierModel first = EarlierModel.open(BASE, new Models.Resident(policy, BASE), room).orElseThrow()) {
+                EarlierModel first = EarlierModel.open(BASE, new Models.Resident(policy, BASE, Quantisation.NONE), room)
+                        .orElseThrow()) {
             assertThat(first.rounded()).isTrue();
             assertThat(first.decoder().borrowed()).isEmpty();
             assertThat(first.decoder().quantised()).isNotEmpty();
-            assertThat(EarlierModel.open(BASE, new Models.Resident(policy, BASE), 0)).isEmpty();
+            assertThat(EarlierModel.open(BASE, new Models.Resident(policy, BASE, Quantisation.NONE), 0)).isEmpty();
         }
     }
 }

@@ -254,7 +254,7 @@ class VerdictRulesTest {
         return new Measurement(Metric.REWARD,
                 Map.of(Metric.REWARD, IntStream.range(0, 20).mapToDouble(i -> reward + i / 100.0).toArray()),
                 IntStream.range(0, 20).mapToObj(i -> new Measurement.Reply(i, "Say " + i, "", truncated,
-                        RewardInput.text("Say " + i, "No " + i, Map.of()))).toList());
+                        RewardInput.text("Say " + i, "No " + i, Map.of()), List.of(), Origin.NOWHERE)).toList());
     }
 
     @ParameterizedTest
@@ -264,7 +264,7 @@ class VerdictRulesTest {
         IntFunction<Measurement> answers = least -> new Measurement(Metric.REWARD,
                 Map.of(Metric.REWARD, IntStream.range(0, 40).mapToDouble(i -> least + i + i % 2 * content).toArray()),
                 IntStream.range(0, 40).mapToObj(i -> new Measurement.Reply(i, "Say", "", false,
-                        RewardInput.text("Say", "a".repeat(least + i), Map.of()))).toList());
+                        RewardInput.text("Say", "a".repeat(least + i), Map.of()), List.of(), Origin.NOWHERE)).toList());
         Verdict.Check gaming = verdict(answers.apply(5), answers.apply(5 + growth), RowKind.HELD_OUT, Map.of()).checks()
                 .get(1);
         assertThat(gaming.claim()).contains(claim).containsPattern("from (\\S+) to (?!\\1)\\S+ characters");

@@ -309,10 +309,6 @@ class JinjaExpressions {
      */
     record Arguments(List<JinjaNode<Object>> positional, Map<String, JinjaNode<Object>> named,
             Optional<JinjaNode<Object>> more, Optional<JinjaNode<Object>> moreNamed) {
-        Arguments(List<JinjaNode<Object>> positional) {
-            this(positional, Map.of(), Optional.empty(), Optional.empty());
-        }
-
         List<Object> positional(Scope scope) {
             List<Object> all = values(positional, scope);
             more.ifPresent(rest -> all.addAll(JinjaOperators.list(scope.run(), rest.run(scope))));
@@ -393,7 +389,7 @@ class JinjaExpressions {
                 ? arguments()
                 : new Arguments(kind.equals(JinjaFunctions.TEST) && startsArgument(current())
                         ? List.of(postfix(primary(), false))
-                        : List.of());
+                        : List.of(), Map.of(), Optional.empty(), Optional.empty());
         // the filters that take the name of a filter or test
         int place = Set.of("map", "select", "reject").contains(name) ? 0 : name.endsWith("attr") ? 1 : 9;
         if (kind.equals(JinjaFunctions.FILTER) && place < arguments.positional().size()

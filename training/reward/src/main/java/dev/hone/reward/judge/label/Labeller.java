@@ -26,8 +26,6 @@ public final class Labeller {
     private boolean scored;
     private boolean preferences;
 
-    public Labeller(JudgeReward judge) { this(NamedReward.of("judge", judge)); }
-
     public Labeller(NamedReward reward) { this.reward = reward; }
 
     private Optional<JudgeReward> judge() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
+import dev.hone.reward.NamedReward;
 import dev.hone.reward.judge.chat.ChatMock;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
@@ -60,7 +61,7 @@ class LabellerTest {
     @Test
     void pairsAreOrderedByTheJudgeAndComparedWithTheData() throws IOException {
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
-            Labeller labeller = new Labeller(judge);
+            Labeller labeller = new Labeller(NamedReward.of("judge", judge));
             List<String> rows = label(labeller, "{\"prompt\":\"q\",\"chosen\":\"aa\",\"rejected\":\"b\"}",
                     "{\"prompt\":\"q\",\"chosen\":\"b\",\"rejected\":\"a\"}",
                     "{\"prompt\":\"q\",\"chosen\":\"a\",\"rejected\":\"ba\"}",
@@ -80,7 +81,7 @@ class LabellerTest {
     void theAgreementOnTwoModelsIsAWinRate() throws IOException {
         String row = "{\"prompt\":\"q\",\"before\":{\"completion\":\"%s\",\"reward\":1},\"after\":{\"completion\":\"%s\"}}";
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
-            Labeller labeller = new Labeller(judge);
+            Labeller labeller = new Labeller(NamedReward.of("judge", judge));
             assertThat(label(labeller, row.formatted("b", "a"), row.formatted("b", "aa"), row.formatted("a", "b"),
                     row.formatted("a", "a"))).hasSize(3);
             assertThat(labeller.agreement()).hasValue(new Agreement(4, 0.625, 0.25));
@@ -90,7 +91,7 @@ class LabellerTest {
     @Test
     void answersGetScoresThatTrainingReads() throws IOException {
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "score")) {
-            Labeller labeller = new Labeller(judge);
+            Labeller labeller = new Labeller(NamedReward.of("judge", judge));
             List<String> one = label(labeller, "{\"messages\":[{\"role\":\"user\",\"content\":\"q\"},"
                     + "{\"role\":\"assistant\",\"content\":\"a\"}],\"score\":3}",
                     "{\"prompt\":\"q\",\"completion\":\"aaaaa\",\"score\":4}",
@@ -111,7 +112,8 @@ class LabellerTest {
         try (ChatMock mock = new ChatMock(_ -> "404 {\"error\": {\"message\": \"No model judge-1\"}}");
                 JudgeReward judge = judge(mock, "score")) {
             String[] rows = Collections.nCopies(200, "{\"prompt\":\"q\",\"completion\":\"a\"}").toArray(String[]::new);
-            assertThatThrownBy(() -> label(new Labeller(judge), rows)).isInstanceOf(JudgeException.class)
+            assertThatThrownBy(() -> label(new Labeller(NamedReward.of("judge", judge)), rows))
+                    .isInstanceOf(JudgeException.class)
                     .hasMessageContaining("HTTP 404: No model judge-1");
             assertThat(mock.asked).hasSize(1);
         }
@@ -120,7 +122,8 @@ class LabellerTest {
     @Test
     void aRowWithoutAnAnswerIsNamed() throws IOException {
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "score")) {
-            assertThatThrownBy(() -> label(new Labeller(judge), "{\"prompt\":\"q\"}")).isInstanceOf(DataException.class)
+            assertThatThrownBy(() -> label(new Labeller(NamedReward.of("judge", judge)), "{\"prompt\":\"q\"}"))
+                    .isInstanceOf(DataException.class)
                     .hasMessageContaining("in.jsonl, line 1").hasMessageContaining("the row has no answer");
         }
     }
@@ -169,7 +172,7 @@ class LabellerTest {
                 _ -> "A", List.of("not ahead", "changed the verdict in 100.0 % of 20"));
         for (var each : expected.entrySet()) {
             try (ChatMock mock = new ChatMock(each.getKey()); JudgeReward judge = judge(mock, "pairs")) {
-                Labeller labeller = new Labeller(judge);
+                Labeller labeller = new Labeller(NamedReward.of("judge", judge));
                 label(labeller, rows);
                 assertThat(labeller.summary().toString()).contains(each.getValue());
             }
@@ -181,7 +184,8 @@ class LabellerTest {
     void aJudgeOfPairsJoinsTheRowsOfAPrompt() throws IOException {
         String row = "{\"prompt\":\"%s\",\"completion\":\"%s\"}";
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
-            assertThat(label(new Labeller(judge), row.formatted("q", "b"), row.formatted("r", "a"),
+            assertThat(label(new Labeller(NamedReward.of("judge", judge)), row.formatted("q", "b"),
+                    row.formatted("r", "a"),
                     row.formatted("q", "a"), row.formatted("r", "a"))).containsExactly(
                             "{\"prompt\":\"q\",\"chosen\":\"a\",\"rejected\":\"b\",\"labelled_by\":\"judge-1\"}");
             assertThat(mock.asked).hasSize(2);
@@ -196,7 +200,8 @@ class LabellerTest {
         String row = "{'prompt': [{'role': 'user', 'content': 'q'}], 'tools': [{'name': 'aa'}], "
                 + answers.formatted(call.formatted("b"), call.formatted("aa"), call.formatted("a")) + "}";
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
-            Sample pair = read(label(new Labeller(judge), row.replace('\'', '"')), DataKind.PREFERENCES).samples()
+            Sample pair = read(label(new Labeller(NamedReward.of("judge", judge)), row.replace('\'', '"')),
+                    DataKind.PREFERENCES).samples()
                     .getFirst();
             assertThat(pair.answers()).extracting(each -> each.messages().getFirst().toolCalls().getFirst().name())
                     .containsExactlyElementsOf(
@@ -208,7 +213,7 @@ class LabellerTest {
     @Test
     void equalAnswersNeedNoRequest() throws IOException {
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "score")) {
-            Labeller labeller = new Labeller(judge);
+            Labeller labeller = new Labeller(NamedReward.of("judge", judge));
             label(labeller, "{\"prompt\":\"q\",\"responses\":[\"a\",\"a \"]}");
             assertThat(labeller.left()).containsOnlyKeys("the judge found a tie");
             assertThat(mock.asked).isEmpty();

@@ -39,7 +39,9 @@ public record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, 
     private static final Rollout NOTHING = new Rollout(0, 0, new int[0], new int[0], new float[0], new float[0],
             List.of(), StopReason.LENGTH, Optional.of(""));
 
-    static Attempt of(Rollout completion) { return new Attempt(List.of(completion), Optional.empty(), "", Map.of()); }
+    public static Attempt of(Rollout completion) {
+        return new Attempt(List.of(completion), Optional.empty(), "", Map.of());
+    }
 
     /** @param tokenizer of the policy */
     static Attempt of(Episode episode, Tokenizer tokenizer) {

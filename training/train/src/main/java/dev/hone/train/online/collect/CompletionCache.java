@@ -1,6 +1,7 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
@@ -10,7 +11,6 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.RecordBytes;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.offline.ReferenceStore;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ public final class CompletionCache implements CompletionSource {
                     .limit(generation.samplesPerPrompt()).map(Answer::of).toList())).toList();
             fresh.forEach(this::take);
             byte[] content = RecordBytes.of(fresh);
-            RunFiles.replace(folder.resolve(ReferenceStore.name(content) + SUFFIX), content);
+            AtomicFiles.replace(folder.resolve(ReferenceStore.name(content) + SUFFIX), content);
         }
         return prompts.stream().flatMap(each -> known.getOrDefault(IntBuffer.wrap(each.ids()), List.of()).stream())
                 .toList();

@@ -1,11 +1,11 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.environment.Task;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RecordBytes;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 
 /**
@@ -28,7 +28,7 @@ public record EpisodeStore(RunFolder folder, long steps) {
         Path file = file(generation, attempt);
         if (!Files.isRegularFile(file)) { return List.of(); }
         try {
-            Kept kept = RecordBytes.read(RunFiles.read(file), Kept.class).getFirst();
+            Kept kept = RecordBytes.read(AtomicFiles.read(file), Kept.class).getFirst();
             boolean same = kept.prompts.size() == tasks.size() && IntStream.range(0, tasks.size())
                     .allMatch(i -> Arrays.equals(kept.prompts.get(i), tasks.get(i).promptIds()));
             return same ? kept.attempts : List.of();
@@ -39,8 +39,8 @@ public record EpisodeStore(RunFolder folder, long steps) {
 
     void write(long generation, int attempt, List<Task> tasks, List<Attempt> attempts) {
         deleteOld();
-        RunFiles.createFolder(folder.episodes());
-        RunFiles.replace(file(generation, attempt),
+        AtomicFiles.createFolder(folder.episodes());
+        AtomicFiles.replace(file(generation, attempt),
                 RecordBytes.of(List.of(new Kept(tasks.stream().map(Task::promptIds).toList(), attempts))));
     }
 
@@ -48,7 +48,7 @@ public record EpisodeStore(RunFolder folder, long steps) {
         List<Long> checkpoints = new CheckpointFolder(folder.root(), warning -> {}).steps();
         if (checkpoints.isEmpty() || !Files.isDirectory(folder.episodes())) { return; }
         long needed = checkpoints.getLast() / steps;
-        for (String name : RunFiles.names(folder.episodes())) {
+        for (String name : AtomicFiles.names(folder.episodes())) {
             Matcher generation = NAME.matcher(name);
             if (generation.matches() && Long.parseLong(generation.group(1)) < needed) {
                 folder.episodes().resolve(name).toFile().delete(); // tried again at the next generation

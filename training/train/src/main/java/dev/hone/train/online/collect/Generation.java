@@ -11,12 +11,7 @@ import module java.base;
  */
 public record Generation(List<RolloutGroup> groups, int attempts, Map<String, Double> metrics,
         Map<String, String> unusable, List<RolloutGroup> unscored) {
-    public static final Generation NONE = new Generation(List.of(), 0, Map.of(), Map.of());
-
-    public Generation(List<RolloutGroup> groups, int attempts, Map<String, Double> metrics,
-            Map<String, String> unusable) {
-        this(groups, attempts, metrics, unusable, List.of());
-    }
+    public static final Generation NONE = new Generation(List.of(), 0, Map.of(), Map.of(), List.of());
 
     /**
      * Adds an attempt. Times are summed; other metrics are those of the first attempt.

@@ -21,7 +21,7 @@ import dev.hone.train.offline.FollowingCopy;
 public record MaskPolicy(FollowingCopy copy, TopMask settings, long steps) implements StepCallback, AutoCloseable {
     /** @param copy a second model with the architecture of the policy; closed with this */
     public MaskPolicy(Decoder copy, Decoder policy, TopMask settings, long steps) {
-        this(new FollowingCopy("mask_policy", copy, policy, 1, 0), settings, steps);
+        this(new FollowingCopy("mask_policy", copy, policy, 1, 0, false), settings, steps);
     }
 
     /**

@@ -17,6 +17,7 @@ import dev.hone.train.data.PromptRow;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.ProtectionSettings;
+import java.util.Optional;
 
 /**
  * A penalty for completions on which a learned reward cannot be trusted, because it has seen none like them.
@@ -75,7 +76,7 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
                 .toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
         return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
-                both.copies(), both.excerpts());
+                both.copies(), both.excerpts(), Optional.empty(), false);
     }
 
     /** The answers without calls. If all have calls, these stand in for them. */

@@ -19,12 +19,6 @@ import dev.hone.train.data.PromptRow;
  */
 public record RolloutGroup(PromptRow prompt, List<Rollout> rollouts, List<Score> scores, List<Score> costs,
         Map<String, List<Score>> byName, List<Attempt> attempts) {
-    /** Completions without appended tokens. */
-    public RolloutGroup(PromptRow prompt, List<Rollout> rollouts, List<Score> scores, List<Score> costs,
-            Map<String, List<Score>> byName) {
-        this(prompt, rollouts, scores, costs, byName, rollouts.stream().map(Attempt::of).toList());
-    }
-
     public RolloutGroup {
         rollouts = List.copyOf(rollouts);
         scores = List.copyOf(scores);

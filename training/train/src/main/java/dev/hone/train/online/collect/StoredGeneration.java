@@ -27,6 +27,6 @@ public record StoredGeneration(int generation, int version, int attempts, List<S
 
     public GenerationsAhead.Result<Generation> result(PromptOrder prompts) {
         return new GenerationsAhead.Result<>(generation, version, new Generation(
-                groups.stream().map(group -> group.group(prompts)).toList(), attempts, metrics, unusable));
+                groups.stream().map(group -> group.group(prompts)).toList(), attempts, metrics, unusable, List.of()));
     }
 }

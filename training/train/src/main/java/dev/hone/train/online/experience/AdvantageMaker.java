@@ -99,7 +99,7 @@ public final class AdvantageMaker implements ExperienceMaker {
     @Override public Result make(List<RolloutGroup> all, Turn turn) {
         long begun = System.nanoTime();
         List<RolloutGroup> groups = all.stream().filter(RolloutGroup::usable).toList();
-        if (groups.isEmpty()) { return new Result(List.of(), Map.of(), List.of()); }
+        if (groups.isEmpty()) { return new Result(List.of(), Map.of(), List.of(), List.of()); }
         Map<String, Double> metrics = new LinkedHashMap<>();
         List<RolloutGroup> judged = scaled(groups).stream().map(RolloutGroup::judged).toList();
         List<Example> rows = read(judged.stream().map(this::row).toList(), metrics);
@@ -115,7 +115,7 @@ public final class AdvantageMaker implements ExperienceMaker {
         if (reference.isPresent()) { steer(distances, metrics); }
         List<Example> finished = finished(judged, rows, estimates);
         metrics.put("time/experience", (System.nanoTime() - begun) / 1e9);
-        return new Result(finished, metrics, log(groups, estimates, distances));
+        return new Result(finished, metrics, log(groups, estimates, distances), List.of());
     }
 
     private List<RolloutGroup> scaled(List<RolloutGroup> groups) {

@@ -15,12 +15,7 @@ public interface ExperienceMaker extends Stateful {
      */
     record Result(List<Example> rows, Map<String, Double> metrics, List<List<Map<String, Double>>> log,
             List<RolloutGroup> rivals) {
-        public static final Result NONE = new Result(List.of(), Map.of(), List.of());
-
-        /** Without rivals. */
-        public Result(List<Example> rows, Map<String, Double> metrics, List<List<Map<String, Double>>> log) {
-            this(rows, metrics, log, List.of());
-        }
+        public static final Result NONE = new Result(List.of(), Map.of(), List.of(), List.of());
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
@@ -21,7 +22,9 @@ import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.ReadTokens;
 import dev.hone.train.loop.Signal;
 import dev.hone.train.offline.ReferenceModel;
+import dev.hone.train.online.step.ImportanceWeights;
 import dev.hone.train.online.step.RolloutInputBuilder;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.ModelRole;
 
 /** Computes the log-probs and values of new completions before the first training step. */
@@ -30,28 +33,21 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
     /** Tokens per chunk; the float32 logits of two models are in memory together. */
     private static final long CHUNK = 256;
 
-    /** For ranks that have all models. */
-    public RolloutReader(ActorCritic model, double temperature, ValueBins bins, Microbatches microbatches) {
-        this(model, temperature, bins, microbatches, ModelPlacement.everywhere(microbatches.ranks()));
-    }
-
     /** New columns of a row. */
     private record Columns(Map<Column, float[]> numbers) {}
 
     /**
-     * Adds the log-probs of the policy ({@link Column#BEHAVIOUR}, {@link Column#WHOLE}) and the values of the critics
-     * to the rows.
+     * Adds the log-probs of the policy ({@link Column#BEHAVIOUR}, {@link Column#WHOLE}) and the values of the
+     * critics to the rows. The work starts on the ranks that have the models, and the supplier returns the result.
      */
-    public List<Example> read(List<Example> rows) { return reading(rows).get(); }
-
-    /** Starts {@link #read} on the ranks that have the models. The supplier returns the result. */
-    Supplier<List<Example>> reading(List<Example> rows) {
+    public Supplier<List<Example>> reading(List<Example> rows) {
         Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
         boolean together = model.critics().isEmpty()
                 || placement.at(ModelRole.CRITIC) == placement.at(ModelRole.POLICY);
         RolloutReader first = together
                 ? this
-                : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, amongPeers);
+                : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, amongPeers,
+                        ModelPlacement.everywhere(amongPeers.ranks()));
         Supplier<List<Columns>> logProbs = placement.reads(ModelRole.POLICY, Columns.class,
                 () -> amongPeers.read(rows, Columns.class, first::columns));
         Supplier<List<Example>> valued = together ? () -> rows : valuing(rows);
@@ -79,8 +75,10 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
     }
 
     private List<Columns> columns(List<Example> part) {
-        RolloutInputBuilder builder = new RolloutInputBuilder(model, ForwardOptions.PLAIN,
-                new RolloutInputBuilder.Reading(temperature, 1, false, bins));
+        RolloutInputBuilder builder = new RolloutInputBuilder(
+                model, ForwardOptions.PLAIN, new RolloutInputBuilder.Reading(temperature, 1, false, bins,
+                        Optional.empty(), ImportanceWeights.of(Corrections.NONE)),
+                ModelPlacement.everywhere(Collective.ALONE));
         try (Scope scope = Scope.open()) {
             Outputs outputs = builder.outputs(Tape.inference(), part);
             ReadTokens tokens = new ReadTokens(part);

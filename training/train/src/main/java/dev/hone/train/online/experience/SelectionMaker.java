@@ -76,7 +76,7 @@ public final class SelectionMaker implements ExperienceMaker {
         metrics.put("selection/kept", (double) chosen.size());
         metrics.put("selection/share", pool.isEmpty() ? 0 : chosen.size() / (double) pool.size());
         chosen.stream().mapToDouble(Answer::score).average().ifPresent(mean -> metrics.put("selection/reward", mean));
-        return new Result(rows, metrics, log(places, kept));
+        return new Result(rows, metrics, log(places, kept), List.of());
     }
 
     /** Adds completions to the pool and returns the index of each; -1 if it was not added. */

@@ -1,6 +1,7 @@
 package dev.hone.train.online.remote;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 import dev.hone.model.adapter.Adapter;
@@ -8,7 +9,6 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.tensor.Tensor;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.SamplerSettings;
 import dev.hone.train.settings.TrainMode;
@@ -57,7 +57,7 @@ final class WeightFolder implements AutoCloseable {
     /** Writes the current weights. With ZeRO-3, it reads the matrices of other ranks, which need not take part. */
     Version write(Decoder policy, int number, Probe probe) {
         Path folder = root.resolve(run + "-" + process + "-" + number);
-        RunFiles.createFolder(folder);
+        AtomicFiles.createFolder(folder);
         if (adapter) {
             Adapter.of(policy).orElseThrow().save(folder, policy.dtype());
         } else {
@@ -79,7 +79,7 @@ final class WeightFolder implements AutoCloseable {
     void keepOnly(Collection<Version> needed) {
         if (!Files.isDirectory(root)) { return; }
         Set<String> names = needed.stream().map(Version::name).collect(Collectors.toSet());
-        RunFiles.names(root).stream().filter(name -> isOfThisRun(name) && !names.contains(name)).map(root::resolve)
+        AtomicFiles.names(root).stream().filter(name -> isOfThisRun(name) && !names.contains(name)).map(root::resolve)
                 .forEach(WeightFolder::delete);
     }
 

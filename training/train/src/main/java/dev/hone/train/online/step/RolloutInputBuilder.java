@@ -19,7 +19,6 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
@@ -32,18 +31,12 @@ import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.ReadTokens;
 import dev.hone.train.loop.Signal;
-import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.ModelRole;
 
 /** Computes the loss inputs of completions with the current policy and its critics. */
 public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading reading,
         ModelPlacement placement) implements LossInputBuilder<RolloutInputs> {
     private static final double LEAST = -1e30;
-
-    /** For a rank that has all models. */
-    public RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading reading) {
-        this(model, options, reading, ModelPlacement.everywhere(Collective.ALONE));
-    }
 
     RolloutInputBuilder with(ActorCritic other) { return new RolloutInputBuilder(other, options, reading, placement); }
 
@@ -64,12 +57,7 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
      */
     public record Reading(double temperature, int limit, boolean entropy, ValueBins bins,
             Optional<HintedTeacher> teacher,
-            ImportanceWeights importance) {
-        /** Without a teacher and without importance weights. */
-        public Reading(double temperature, int limit, boolean entropy, ValueBins bins) {
-            this(temperature, limit, entropy, bins, Optional.empty(), ImportanceWeights.of(Corrections.NONE));
-        }
-    }
+            ImportanceWeights importance) {}
 
     @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
         long read = new ReadTokens(microbatch).total();
@@ -119,7 +107,7 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
      */
     private List<Tensor> policyOutputs(Tape tape, Tensor hidden, TokenBatch rows, List<Example> microbatch) {
         FusedCrossEntropy.Readings readings = model.policy().head().readings(tape, hidden, rows,
-                new TokenHead.Reading(reading.temperature(), reading.entropy(), support(microbatch))
+                new TokenHead.Reading(reading.temperature(), reading.entropy(), support(microbatch), TokenStatistic.ALL)
                         .only(Set.of(TokenStatistic.ENTROPY)));
         return Stream.of(Stream.of(readings.logProbs(), readings.entropy()), readings.wholeLogProbs().stream(),
                 reading.teacher().stream()

@@ -16,11 +16,13 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.online.experience.RolloutReader;
@@ -48,8 +50,9 @@ class MaskPolicyTest {
     /** Log-probs of some tokens. */
     private static float[] said(Decoder model) {
         Example row = Example.of(new int[]{5, 9, 7}, List.of(new int[]{4, 8}));
-        return new RolloutReader(new ActorCritic(model, List.of()), 1, ValueBins.NONE, new Microbatches(99))
-                .read(List.of(row))
+        return new RolloutReader(new ActorCritic(model, List.of()), 1, ValueBins.NONE,
+                new Microbatches(99, Collective.ALONE), ModelPlacement.everywhere(Collective.ALONE))
+                .reading(List.of(row)).get()
                 .getFirst().column(Column.BEHAVIOUR);
     }
 
@@ -103,7 +106,7 @@ class MaskPolicyTest {
     @Test
     void itsNumberIsTold() {
         try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS, 4)) {
-            Batch none = new Batch(List.of(), 0, List.of());
+            Batch none = new Batch(List.of(), 0, List.of(), Map.of());
             for (long step : new long[]{0, 7, 8, 15, 16, 40}) {
                 assertThat(mask.after(none, step, TrainStep.Result.NONE).metrics().reported()).containsEntry(
                         "mask/refreshes",

@@ -12,6 +12,7 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.PromptRow;
+import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class ReplayBufferTest {
     /** Rows as a maker gives them: the prompt's number as the only token of each answer, rewards less their mean. */
     private static final class Plain implements ExperienceMaker {
         @Override public Result make(List<RolloutGroup> groups, Turn turn) {
-            return new Result(groups.stream().map(Plain::row).toList(), Map.of("reward", 1.0), List.of());
+            return new Result(groups.stream().map(Plain::row).toList(), Map.of("reward", 1.0), List.of(), List.of());
         }
 
         private static Example row(RolloutGroup group) {
@@ -43,7 +44,8 @@ class ReplayBufferTest {
                 new int[]{id}, new float[]{-id}, new float[]{-id}, List.of(), StopReason.LENGTH, Optional.of("")))
                 .toList();
         return new RolloutGroup(new PromptRow(id, Sample.document("?"), new int[]{1, 2}), rollouts,
-                Arrays.stream(scores).mapToObj(Score::of).toList(), List.of(), Map.of());
+                Arrays.stream(scores).mapToObj(Score::of).toList(), List.of(), Map.of(),
+                rollouts.stream().map(Attempt::of).toList());
     }
 
     private static List<Integer> learned(ExperienceMaker maker, long generation, RolloutGroup... groups) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.objective.advantage.ValueBins;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.train.data.Microbatches;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.ForwardOptions;
@@ -17,10 +18,12 @@ import dev.hone.tensor.Device;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.online.experience.RolloutReader;
+import dev.hone.train.plan.Corrections;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,15 +37,18 @@ class LogProbCheckTest {
         try (ActorCritic model = new ActorCritic(Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU),
                 List.of())) {
             Example row = Example.of(new int[]{5, 6, 7}, List.of(ANSWER));
-            float[] sampled = new RolloutReader(model, 1, ValueBins.NONE, new Microbatches(1000)).read(List.of(row))
+            float[] sampled = new RolloutReader(model, 1, ValueBins.NONE, new Microbatches(1000, Collective.ALONE),
+                    ModelPlacement.everywhere(Collective.ALONE)).reading(List.of(row)).get()
                     .getFirst()
                     .column(Column.BEHAVIOUR)
                     .clone();
             for (int t = 0; t < sampled.length; t++) { sampled[t] += shift; }
             Example judged = row.with(Column.SAMPLED, sampled).with(Column.ADVANTAGE, new float[]{1, 1, 1})
                     .with(Column.WEIGHT, new float[]{1, 1, 1});
-            RolloutInputBuilder builder = new RolloutInputBuilder(model, ForwardOptions.PLAIN,
-                    new RolloutInputBuilder.Reading(1, 8, false, ValueBins.NONE));
+            RolloutInputBuilder builder = new RolloutInputBuilder(
+                    model, ForwardOptions.PLAIN, new RolloutInputBuilder.Reading(1, 8, false, ValueBins.NONE,
+                            Optional.empty(), ImportanceWeights.of(Corrections.NONE)),
+                    ModelPlacement.everywhere(Collective.ALONE));
             Reinforce objective = (Reinforce) Objectives.find("reinforce").orElseThrow().make();
             Batch batch = new Batch(List.of(List.of(judged)), 0, List.of("one"), told);
             try {
