@@ -166,7 +166,9 @@ public final class ExampleEncoder {
 
     /** @param among whether there are dialogues in the dataset too, in which case plain texts are trained completely */
     private Encoded whole(Sample given, boolean among) {
-        Encoded whole = weighted(prepared(LongSamples.renderable(given, options.maxLength())), among);
+        long characters = LongSamples.characters(given);
+        if (characters > LongTexts.MOST) { throw LeftOutException.farTooLong(characters, Integer.MAX_VALUE); }
+        Encoded whole = weighted(prepared(given), among);
         ImageTokens.clearWeights(whole.ids(), whole.weight());
         return whole;
     }

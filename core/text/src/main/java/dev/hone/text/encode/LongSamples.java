@@ -3,12 +3,11 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.decision.LongTexts;
 import dev.hone.text.DataException;
-import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 
-/** Measures and shortens very long samples before a chat template renders them. */
+/** Measures very long samples before a chat template renders them. */
 public final class LongSamples {
     private LongSamples() {}
 
@@ -39,18 +38,4 @@ public final class LongSamples {
                 : passage.messages().stream().map(Message::content);
     }
 
-    /** Removes the middle of turns that no truncation can keep, because templates limit their output. */
-    static Sample renderable(Sample sample, int window) {
-        if (characters(sample) <= LongTexts.MOST) { return sample; }
-        return ScorerParts.map(sample, passage -> passage instanceof Passage.Dialogue dialogue
-                ? dialogue.with(dialogue.messages().stream().map(turn -> ends(turn, LongTexts.limit(window))).toList())
-                : passage);
-    }
-
-    private static Message ends(Message turn, int kept) {
-        String text = turn.content();
-        return text.length() <= 2 * kept || Image.occursIn(text)
-                ? turn
-                : ScorerAnswers.withText(turn, text.substring(0, kept) + text.substring(text.length() - kept));
-    }
 }

@@ -66,7 +66,7 @@ class LongRowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"hh,KEEP_START,3000000", "hh,KEEP_END,20000000", "none,KEEP_START,5000000", "none,KEEP_END,3000000"})
+    @CsvSource({"hh,KEEP_START,3000000", "hh,KEEP_END,3000000", "none,KEEP_START,3000000", "none,KEEP_END,3000000"})
     void aTruncatedRowHasTheTokensOfAShorterOne(String template, Truncation side, int characters) {
         ExampleEncoder encoder = encoder(template,
                 EncodeOptions.of(LossMode.COMPLETION_ONLY, WINDOW).withTruncation(side));
@@ -99,6 +99,8 @@ class LongRowsTest {
         LongSamples.requireReadable(demonstration(log(3_000_000)));
         assertThatThrownBy(() -> LongSamples.requireReadable(demonstration(log(5_000_000))))
                 .hasMessageContaining("expected at most 4000000");
+        assertThatThrownBy(() -> encoder("hh", EncodeOptions.of(WINDOW)).encode(demonstration(log(5_000_000))))
+                .hasMessageContaining("characters, which is far too long; shorten the text");
     }
 
     @Test
