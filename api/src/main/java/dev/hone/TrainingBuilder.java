@@ -186,7 +186,8 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
         all.addAll(listeners);
         return new Training(log, stop -> {
             TrainingJob.RunContext context = new TrainingJob.RunContext(List.of(),
-                    new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, Map.of(), all, List.of());
+                    new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, Map.of(), all, List.of(),
+                    Optional.empty());
             RunSummary summary = BuilderNames.in(getClass(), () -> launcher.run(context, Log.NOTICES));
             files.removeEarlier();
             return new Trained(out, summary, BuilderNames.verdict(summary, getClass()));

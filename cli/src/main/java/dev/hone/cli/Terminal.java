@@ -114,10 +114,8 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
     public void result(String line) { out.println(onScreen ? withoutControls(line) : line); }
 
     /** A table of results, whose columns are the keys of the first row. */
-    public void table(List<Map<String, String>> rows) { table(rows, false); }
-
-    public void table(List<Map<String, String>> rows, boolean leftAligned) {
-        TextTable.lines(rows, _ -> leftAligned, Integer.MAX_VALUE).forEach(this::result);
+    public void table(List<Map<String, String>> rows) {
+        TextTable.lines(rows, _ -> false, Integer.MAX_VALUE).forEach(this::result);
     }
 
     /** A table whose columns of texts are cut to fit the width of a line. */

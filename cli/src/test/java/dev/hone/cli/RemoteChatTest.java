@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.serve.Json;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
@@ -34,7 +35,8 @@ class RemoteChatTest {
                         stream.done();
                     });
                 }));
-        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.of("a-long-key"), routes, line -> {});
+        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.of("a-long-key"), routes, line -> {},
+                PathKeys.NONE);
                 RemoteChat chat = new RemoteChat(server.url() + "/v1/", Optional.of("a-long-key"), Optional.empty(),
                         Optional.of("Be kind."),
                         Map.of("seed", 3), terminal)) {

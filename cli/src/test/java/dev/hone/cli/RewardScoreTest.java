@@ -8,8 +8,10 @@ import dev.hone.cli.main.Cli;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
@@ -172,8 +174,8 @@ class RewardScoreTest {
     @Test
     void labelsAreNamedWhereThereAreSeveralAndPairsThenRefused() throws IOException {
         Path config = model.resolve("config.json");
-        try (RewardModel three = RewardModel.start(Cli.MODEL, HeadOptions.reward(3).withLabels(3), DType.FLOAT32,
-                Device.CPU)) {
+        try (RewardModel three = new ScorerLoader(Cli.MODEL, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(3).withLabels(3), Optional.empty())) {
             ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
         }
         Files.writeString(config, Files.readString(config).replace("LABEL_0", "bad").replace("LABEL_1", "fair")

@@ -49,12 +49,6 @@ public final class WebServer implements AutoCloseable {
      * @throws dev.hone.config.ConfigException if the address is unavailable or requires a key
      */
     public static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
-            Consumer<String> log) {
-        return start(settings, key, routes, log, PathKeys.NONE);
-    }
-
-    /** Like {@link #start(ServerSettings, Optional, List, Consumer)}, with keys that open only some paths. */
-    public static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
             Consumer<String> log, PathKeys others) {
         return start(settings, key, routes, log, others, Optional.empty());
     }

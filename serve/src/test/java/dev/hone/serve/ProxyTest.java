@@ -22,7 +22,8 @@ class ProxyTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
 
     private WebServer start(Map<String, ?> settings) {
-        return WebServer.start(Config.with(ServerSettings.local(), settings), Optional.of(KEY), ROUTES, log::add);
+        return WebServer.start(Config.with(ServerSettings.local(), settings), Optional.of(KEY), ROUTES, log::add,
+                PathKeys.NONE);
     }
 
     @ParameterizedTest
@@ -102,8 +103,9 @@ class ProxyTest {
 
     @Test
     void aPublicServerNeedsAKey() {
-        assertThatThrownBy(() -> WebServer.start(
-                Config.with(ServerSettings.local(), Map.of("public_url", "https://team.example")), Optional.empty(),
-                ROUTES, log::add)).isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
+        assertThatThrownBy(
+                () -> WebServer.start(Config.with(ServerSettings.local(), Map.of("public_url", "https://team.example")),
+                        Optional.empty(), ROUTES, log::add, PathKeys.NONE))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
     }
 }

@@ -32,7 +32,8 @@ class WebServerTest {
                 released.await();
                 return Response.json(Map.of("slow", true));
             }));
-    private WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), routes, log::add);
+    private WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), routes, log::add,
+            PathKeys.NONE);
 
     @AfterEach
     void close() {
@@ -45,8 +46,7 @@ class WebServerTest {
     private void restart(Optional<String> key, String... hosts) {
         server.close();
         server = WebServer.start(new ServerSettings("127.0.0.1", 0, "KEY", List.of(hosts), "", 16, 1000, 30), key,
-                routes,
-                log::add);
+                routes, log::add, PathKeys.NONE);
     }
 
     @ParameterizedTest
@@ -210,7 +210,7 @@ class WebServerTest {
     @Test
     void aServerForTheNetworkNeedsAKey() {
         ServerSettings open = new ServerSettings("0.0.0.0", 0, "HONE_API_KEY", List.of(), "", 16, 1000, 30);
-        assertThatThrownBy(() -> WebServer.start(open, Optional.empty(), routes, log::add))
+        assertThatThrownBy(() -> WebServer.start(open, Optional.empty(), routes, log::add, PathKeys.NONE))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
         assertThatThrownBy(() -> open.key(ServerKey.CLIENT, Map.of("HONE_API_KEY", "short")))
                 .isInstanceOf(ConfigException.class);
@@ -221,8 +221,7 @@ class WebServerTest {
     void tooManyRequestsAreToldToWait() throws IOException {
         server.close();
         server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), "", 16, 1, 30), Optional.empty(),
-                routes,
-                log::add);
+                routes, log::add, PathKeys.NONE);
         try (Socket slow = client().open("GET", "/v1/slow", "")) {
             while (server.running() == 0) { Thread.onSpinWait(); }
             assertThat(client().send("GET", "/", "")).returns(429, RawClient.Answer::status)

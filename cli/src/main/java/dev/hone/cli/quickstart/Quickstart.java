@@ -1,6 +1,7 @@
 package dev.hone.cli.quickstart;
 
 import module java.base;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.stored.StoredQuickstart;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
@@ -90,7 +91,8 @@ final class Quickstart implements Pipeline.Listener {
         files.write(settings.seed(), this::size, settings.overwrite());
         PipelineSettings selection = new PipelineSettings(files.stages(), !settings.overwrite(), true,
                 Optional.of("base" + ANSWERS).filter(_ -> settings.overwrite()), Optional.empty(), List.of());
-        Pipeline pipeline = new Pipeline(selection, new PipelinePlan(files.stages(), call.commands().stages()),
+        Pipeline pipeline = new Pipeline(selection,
+                new PipelinePlan(files.stages(), call.commands().stages(), Overrides.of(Map.of())),
                 call.words(), terminal::note);
         try (Interrupts interrupts = terminal.listen()) {
             if (!pipeline.run(this, interrupts::requested, this::finish) || interrupts.requested()) {

@@ -6,7 +6,9 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import org.junit.jupiter.api.Tag;
@@ -131,8 +133,8 @@ class TrainCommandTest {
         for (String file : List.of("tokenizer.json", "tokenizer_config.json", "special_tokens_map.json")) {
             Files.copy(Cli.MODEL.resolve(file), model.resolve(file));
         }
-        try (RewardModel three = RewardModel.start(Cli.MODEL, HeadOptions.reward(3).withLabels(3), DType.FLOAT32,
-                Device.CPU)) {
+        try (RewardModel three = new ScorerLoader(Cli.MODEL, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(3).withLabels(3), Optional.empty())) {
             ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
         }
         Path data = Files.write(folder.resolve("rows.jsonl"), pairs(4));

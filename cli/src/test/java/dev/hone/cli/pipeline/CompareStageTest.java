@@ -13,6 +13,7 @@ import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineSettings;
 import dev.hone.pipeline.result.PipelineRun;
@@ -76,7 +77,8 @@ class CompareStageTest {
     private PipelineRun run(RewardFunction rater, BooleanSupplier stop) {
         List<Stage> kinds = new ArrayList<>(Main.COMMANDS.stages());
         kinds.addFirst(new CompareStage(Optional.of(rater), List.of()));
-        return new Pipeline(PipelineSettings.of(file, true, false), new PipelinePlan(file, kinds), List.of(), _ -> {})
+        return new Pipeline(PipelineSettings.of(file, true, false),
+                new PipelinePlan(file, kinds, Overrides.of(Map.of())), List.of(), _ -> {})
                 .run((_, _, _) -> new PrintStream(OutputStream.nullOutputStream()), stop, PipelineRun::save);
     }
 

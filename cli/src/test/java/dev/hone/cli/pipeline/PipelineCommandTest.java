@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import tools.jackson.databind.node.ObjectNode;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
@@ -143,7 +144,8 @@ class PipelineCommandTest {
     @Test
     void theTextOfATemplateNamesNoFiles() throws IOException {
         Path file = file(stage("sft", "rows.jsonl", "chat_template: '" + folder + "/{{ messages[0].content }}'"));
-        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS.stages()).stages().getFirst();
+        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS.stages(), Overrides.of(Map.of())).stages()
+                .getFirst();
         String digest = stage.digest(Map.of());
         write("unrelated.jsonl", "{}");
         assertThat(stage.digest(Map.of())).isEqualTo(digest);
@@ -152,7 +154,8 @@ class PipelineCommandTest {
     @Test
     void aSheetChangesWithItsWorkbook() throws IOException {
         write("faq.xlsx", "old");
-        PipelineStage stage = new PipelinePlan(file(stage("sft", "faq.xlsx#Prices")), Main.COMMANDS.stages()).stages()
+        PipelineStage stage = new PipelinePlan(file(stage("sft", "faq.xlsx#Prices")), Main.COMMANDS.stages(),
+                Overrides.of(Map.of())).stages()
                 .getFirst();
         String digest = stage.digest(Map.of());
         write("faq.xlsx", "new");

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class RlhfFileTest {
     private PipelinePlan plan(Path preferences, String... more) {
         Cli cli = rlhf(preferences, more);
         assertThat(cli.code()).as(cli.err()).isZero();
-        return new PipelinePlan(folder.resolve("out/pipeline.yaml"), Main.COMMANDS.stages());
+        return new PipelinePlan(folder.resolve("out/pipeline.yaml"), Main.COMMANDS.stages(), Overrides.of(Map.of()));
     }
 
     private List<JsonNode> rows(String name) {

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
@@ -58,7 +59,7 @@ class RlhfRoundsTest {
     }
 
     private static PipelinePlan plan(Path out) {
-        return new PipelinePlan(out.resolve("pipeline.yaml"), Main.COMMANDS.stages());
+        return new PipelinePlan(out.resolve("pipeline.yaml"), Main.COMMANDS.stages(), Overrides.of(Map.of()));
     }
 
     private static Map<String, Object> settings(Path out, String stage) {

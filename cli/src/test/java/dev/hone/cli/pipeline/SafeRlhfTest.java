@@ -7,6 +7,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.text.data.RowImages;
 import dev.hone.train.report.RunVerdict;
@@ -49,7 +50,7 @@ class SafeRlhfTest {
 
     private List<String> stages(Cli cli) {
         assertThat(cli.code()).as(cli.err()).isZero();
-        return new PipelinePlan(out().resolve("pipeline.yaml"), Main.COMMANDS.stages()).names();
+        return new PipelinePlan(out().resolve("pipeline.yaml"), Main.COMMANDS.stages(), Overrides.of(Map.of())).names();
     }
 
     private double share(String stage, String request, String answer) throws IOException {

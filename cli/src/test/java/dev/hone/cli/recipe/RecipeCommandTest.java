@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.cli.recipe.RecipeFile.Size;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.io.Results;
 import dev.hone.testkit.HubServer;
@@ -104,7 +105,7 @@ class RecipeCommandTest {
         List<String> words = command(name, Size.LAPTOP);
         Path file = Path.of(words.get(1));
         assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
-                .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS.stages()).stages());
+                .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS.stages(), Overrides.of(Map.of())).stages());
         assertThat(folder.resolve("pipeline.html")).content().contains("before", "after");
     }
 
@@ -137,7 +138,7 @@ class RecipeCommandTest {
     void thePaperSizeFitsItsGpus(String name) throws IOException {
         String text = RecipeStandIns.withModels(recipe(name).text(Size.PAPER), (key, model) -> shape(model));
         PipelinePlan plan = new PipelinePlan(Files.writeString(folder.resolve("recipe.yaml"), text),
-                Main.COMMANDS.stages());
+                Main.COMMANDS.stages(), Overrides.of(Map.of()));
         String[] gpus = recipe(name).gpus().split(" × ", -1);
         DeviceKind kind = DeviceKind.valueOf(gpus[1].toUpperCase(Locale.ROOT).replace('-', '_'));
         assertThat(StageMemory.of(plan, kind, note -> {})).isNotEmpty().allSatisfy(stage -> {

@@ -4,7 +4,7 @@ import module java.base;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes the documentation of settings: help, YAML templates, tables and JSON schemas. */
+/** Writes the documentation of settings: help, YAML templates and JSON schemas. */
 public final class Descriptions {
     private static final int WIDEST_FLAG = 36;
     private static final int NARROWEST = 40;
@@ -90,23 +90,6 @@ public final class Descriptions {
     private static Optional<Object> defaultValue(KeySpec key) {
         return key.fallback().<Object>flatMap(value -> value instanceof Optional<?> maybe ? maybe : Optional.of(value))
                 .map(key.type().writer());
-    }
-
-    /** A table of the settings of a record. Its column "value" has the choices, or the type with its range. */
-    public static String markdownTable(Class<? extends Record> type) { return markdownTable(type, Map.of()); }
-
-    /** @param defaults replace those of the record, by key */
-    public static String markdownTable(Class<? extends Record> type, Map<String, String> defaults) {
-        StringBuilder text = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
-        for (KeySpec key : new Keys(List.of(type)).all()) {
-            String fallback = key.required()
-                    ? "required"
-                    : key.optional() ? "unset" : "`" + defaults.getOrDefault(key.name(), key.defaultText()) + "`";
-            text.append(Stream.of("`" + key.name() + "`", key.values(), fallback, key.meaning())
-                    .map(cell -> cell.replace("|", "\\|").replaceAll("\\s*\\R\\s*", " "))
-                    .collect(Collectors.joining(" | ", "| ", " |\n")));
-        }
-        return text.toString();
     }
 
     /** The schema for the settings of a reader, with its defaults. */

@@ -136,13 +136,6 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
         }
     }
 
-    /** The accepted values in short form: the choices, or the type with its range. */
-    String values() {
-        return type.choices().isEmpty()
-                ? Range.of(setting).around(type.label())
-                : (type.many() ? "list of " : "") + String.join(", ", type.choices());
-    }
-
     /** The description as a sentence. */
     String meaning() {
         String doc = setting.doc().strip();

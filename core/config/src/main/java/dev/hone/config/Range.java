@@ -30,19 +30,6 @@ record Range(double min, double above, double max, double below) {
         return lower + (lower.isEmpty() || upper.isEmpty() ? "" : " and ") + upper;
     }
 
-    /** The bounds around a label: "int ≥ 1", "0 ≤ number &lt; 1" …; only the label without bounds. */
-    String around(String label) {
-        String upper = Double.isFinite(max)
-                ? " ≤ " + Show.number(max)
-                : Double.isFinite(below) ? " < " + Show.number(below) : "";
-        double lower = Math.max(min, above);
-        boolean inclusive = Double.isFinite(min);
-        if (!Double.isFinite(lower)) { return label + upper; }
-        return upper.isEmpty()
-                ? label + (inclusive ? " ≥ " : " > ") + Show.number(lower)
-                : Show.number(lower) + (inclusive ? " ≤ " : " < ") + label + upper;
-    }
-
     /** JSON schema keywords. */
     Map<String, Object> schema() {
         Map<String, Object> schema = new LinkedHashMap<>();

@@ -89,12 +89,6 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         return schema;
     }
 
-    /** The names of the choices, also of a list's entries; empty if this type is not a choice. */
-    List<String> choices() {
-        Map<?, ?> entry = schema.get("anyOf") instanceof List<?> forms ? (Map<?, ?>) forms.getFirst() : schema;
-        return entry.get("enum") instanceof List<?> names ? names.stream().map(Object::toString).toList() : List.of();
-    }
-
     /** Whether a value is valid for this type. */
     boolean accepts(Value value) {
         try {

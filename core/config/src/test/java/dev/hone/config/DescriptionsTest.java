@@ -108,18 +108,4 @@ class DescriptionsTest {
         assertThat(Descriptions.help(-1, ConfigReader.of(RECORDS), Map.of(), List.of()))
                 .isEqualTo(Descriptions.help(40, ConfigReader.of(RECORDS), Map.of(), List.of()));
     }
-
-    @Test
-    void theTableHasOneRowForEachKey() {
-        String table = Descriptions.markdownTable(TrainingRun.class);
-        assertThat(table.lines()).hasSize(18).allSatisfy(
-                line -> assertThat(line.replace("\\|", "").chars().filter(c -> c == '|').count()).isEqualTo(5));
-        assertThat(table).startsWith("| key | value | default | meaning |\n|---|---|---|---|\n")
-                .contains("| `model` | path | required | Folder of the model. |\n")
-                .contains("| `learning_rate` | number > 0 | `2e-5` | Peak learning rate. |\n")
-                .contains("| 0 ≤ number < 1 | `0.9` |")
-                .contains("| `run_name` | text | unset | Name of the run. |\n").contains("or \\| globs.")
-                .contains(
-                        "| `lr_scheduler_type` | constant, linear, cosine, cosine_with_min_lr | `linear` | Shape of the learning rate over the run. |");
-    }
 }

@@ -89,10 +89,6 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs, // beside the hidden states
                 @Internal Optional<Streams> streams) implements Architecture {
             public Mixed { layers = List.copyOf(layers); }
-
-            public Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) {
-                this(layers, scaled, inputs, Optional.empty());
-            }
         }
 
         /**

@@ -74,7 +74,7 @@ final class RwkvFolder {
             // The first layer of RWKV 7 stores factors for mixing values, and does not use them.
             List<SafetensorsEntry> entries = tensors.values().stream()
                     .filter(entry -> !entry.name().matches("blocks\\.0\\.att\\.v[012]")).map(this::converted).toList();
-            SafetensorsWriter.writeModelWithoutDigests(folder, entries, SafetensorsWriter.DEFAULT_SHARD_BYTES);
+            SafetensorsWriter.writeModel(folder, entries, SafetensorsWriter.DEFAULT_SHARD_BYTES);
             HubFolder.write(folder.resolve("config.json"), config);
             Files.copy(tokenizer, folder.resolve(tokenizer.endsWith(WORLD) ? WORLD : "tokenizer.json"));
         });

@@ -70,8 +70,6 @@ public final class StoredManifest {
         return byWord;
     }
 
-    public boolean has(String key) { return !json.path("configuration").path(key).isMissingNode(); }
-
     public boolean hasSettings() { return json.path("configuration").isObject(); }
 
     /** A setting with a single value as text; empty if there is none. */

@@ -47,7 +47,7 @@ record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sam
         }
         return new DecodingRules(generation, decoding, new Sampler(generation.sampling(), generation.support().kept()),
                 onDevice && decoding == DecodingStrategy.STANDARD
-                        && (DeviceSampler.supports(generation.sampling(), generation.support())
+                        && (DeviceSampler.supports(generation.support())
                                 || Penalties.of(constraint).isPresent())
                                         ? Optional.of(
                                                 new DeviceSampler(generation.sampling(), generation.support().kept()))

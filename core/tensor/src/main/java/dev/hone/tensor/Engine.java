@@ -242,8 +242,7 @@ public final class Engine {
     /** Versions and libraries, for {@code hone doctor} and the run manifest. */
     public static EngineInfo info() {
         start();
-        return new EngineInfo(version(), Loader.getPlatform(), usesMkl() ? "MKL" : "OpenBLAS", threads(),
-                cudaDevices());
+        return new EngineInfo(version(), Loader.getPlatform(), usesMkl() ? "MKL" : "OpenBLAS", threads());
     }
 
     /** The version of libtorch and its binding. */
@@ -274,7 +273,6 @@ public final class Engine {
      * @param platform the platform of the native libraries, as named by JavaCPP
      * @param blas the library for fp32 matrix products
      * @param threads threads per op
-     * @param cudaDevices number of detected CUDA devices
      */
-    public record EngineInfo(String libtorch, String platform, String blas, int threads, int cudaDevices) {}
+    public record EngineInfo(String libtorch, String platform, String blas, int threads) {}
 }

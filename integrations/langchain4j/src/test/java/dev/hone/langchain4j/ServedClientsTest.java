@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.openai.OpenAiRoutes;
@@ -52,7 +53,7 @@ class ServedClientsTest {
         }, WeightFormat.AUTO, ServedModels.Offer.NONE, Optional.empty());
         models.add("small", folder);
         server = WebServer.start(ServerSettings.local(), Optional.of(KEY), OpenAiRoutes.of(models, new Metrics()),
-                line -> {});
+                line -> {}, PathKeys.NONE);
         url = server.url() + "/v1";
     }
 

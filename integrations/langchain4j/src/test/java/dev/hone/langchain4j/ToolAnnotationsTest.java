@@ -30,7 +30,7 @@ class ToolAnnotationsTest {
     private Environment open(String name, String source) throws Exception {
         Path file = Files.writeString(folder.resolve(name + ".java"), source);
         return Environments.named(file.toString())
-                .create(new Task(0, List.of(Message.user("Go")), List.of(), new int[]{1}, Map.of()), 1);
+                .create(new Task(0, List.of(Message.user("Go")), List.of(), new int[]{1}, Map.of(), Map.of()), 1);
     }
 
     private static ToolSpec tool(Environment environment, String name) throws Exception {

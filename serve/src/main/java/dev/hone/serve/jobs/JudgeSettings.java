@@ -39,9 +39,6 @@ public record JudgeSettings(
         }
     }
 
-    /** Settings without a judge. */
-    public static JudgeSettings none() { return new JudgeSettings("", "", Map.of(), 0); }
-
     /** @param cache file of the judges' replies */
     Opened open(Optional<Path> cache) {
         if (judgeUrl.isEmpty()) { return new Opened(new Graders(Optional.empty()), Optional.empty()); }

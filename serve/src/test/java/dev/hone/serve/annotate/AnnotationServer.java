@@ -3,6 +3,7 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.serve.Json;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -26,9 +27,8 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
         Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class, settings),
                 ColumnSettings.defaults(), writer, System.err::println);
         ServerSettings server = new ServerSettings("127.0.0.1", port, "", List.of(), "", 16, 1000, 0);
-        return new AnnotationServer(annotation, WebServer.start(server, key,
-                Pages.annotation(annotation),
-                System.err::println));
+        return new AnnotationServer(annotation,
+                WebServer.start(server, key, Pages.annotation(annotation), System.err::println, PathKeys.NONE));
     }
 
     /** Arguments: data, folder for the annotations, and if wanted port and key. */

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -30,7 +31,7 @@ class BoardTest {
     void start() {
         RunStarter starter = new RunStarter(folder, FakeHone.class.getName(), words -> String.join(" ", words));
         server = WebServer.start(ServerSettings.local(), Optional.empty(),
-                new Board(folder, Optional.of(starter)).routes(), System.err::println);
+                new Board(folder, Optional.of(starter)).routes(), System.err::println, PathKeys.NONE);
     }
 
     @AfterEach

@@ -65,7 +65,8 @@ class FineTuningTest {
     @BeforeEach
     void open() {
         files = new FileStore(folder.resolve("files"), InstantSource.system(), log::add);
-        jobs = new FineTuning(settings(Map.of()), JudgeSettings.none(), files, InstantSource.system(), log::add,
+        jobs = new FineTuning(settings(Map.of()), new JudgeSettings("", "", Map.of(), 0), files, InstantSource.system(),
+                log::add,
                 run -> {
                     runs.add(new Run(run));
                     return runs.getLast();
@@ -235,7 +236,7 @@ class FineTuningTest {
     @Test
     void mistakesInTheOperatorsSettingsShowAtTheStart() {
         for (Map<String, String> wrong : List.of(Map.of("lora_rank", "4"), Map.of("lora_r", "many"))) {
-            assertThatThrownBy(() -> new FineTuning(settings(wrong), JudgeSettings.none(), files,
+            assertThatThrownBy(() -> new FineTuning(settings(wrong), new JudgeSettings("", "", Map.of(), 0), files,
                     InstantSource.system(), log::add))
                     .isInstanceOf(ConfigException.class).hasMessageContaining(wrong.keySet().iterator().next());
         }

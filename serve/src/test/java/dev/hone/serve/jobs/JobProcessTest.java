@@ -44,7 +44,8 @@ class JobProcessTest {
         TrainingFile.convert(uploaded, folder.resolve(JobPlan.VALIDATION), request.method());
         FineTuningSettings settings = new FineTuningSettings(folder, Map.of(), 1, Map.of("chat_template", "chatml",
                 "max_length", "64", "dtype", "fp32", "tensorboard", "false", "max_completion_length", "4"), false);
-        JobPlan.of(request, settings, JudgeSettings.none(), folder, Golden.path("runs", "init").toString(),
+        JobPlan.of(request, settings, new JudgeSettings("", "", Map.of(), 0), folder,
+                Golden.path("runs", "init").toString(),
                 JobPlan.hyperparameters(request, file.rows()), file.completions()).write(folder);
     }
 
@@ -112,10 +113,10 @@ class JobProcessTest {
     void aSecondServerLeavesTheJobsAlone() {
         FineTuningSettings chatting = new FineTuningSettings(folder, Map.of(), 1, Map.of(), false);
         try (JobServer first = JobServer.open(folder)) {
-            assertThat(FineTuningService.open(chatting, JudgeSettings.none(), _ -> {})).isEmpty();
+            assertThat(FineTuningService.open(chatting, new JudgeSettings("", "", Map.of(), 0), _ -> {})).isEmpty();
             assertThatThrownBy(() -> JobServer.open(folder)).hasMessageContaining("Stop the other server");
         }
-        FineTuningService.open(chatting, JudgeSettings.none(), _ -> {}).orElseThrow().close();
+        FineTuningService.open(chatting, new JudgeSettings("", "", Map.of(), 0), _ -> {}).orElseThrow().close();
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -27,7 +28,8 @@ record JobServer(Path folder, FineTuningService jobs, ServedModels models, WebSe
         all.putAll(settings);
         List<String> log = Collections.synchronizedList(new ArrayList<>());
         FineTuningService jobs = new FineTuningService(new FineTuningSettings(folder,
-                Map.of("gpt-4.1-mini*", Golden.path("runs", "init").toString()), 1, all, false), JudgeSettings.none(),
+                Map.of("gpt-4.1-mini*", Golden.path("runs", "init").toString()), 1, all, false),
+                new JudgeSettings("", "", Map.of(), 0),
                 log::add);
         ServedModels models = new ServedModels(model -> LocalModel.open(model,
                 () -> Models.decoder(model, DType.FLOAT32, Device.CPU), "chatml", 8), WeightFormat.AUTO, jobs::models,
@@ -35,7 +37,7 @@ record JobServer(Path folder, FineTuningService jobs, ServedModels models, WebSe
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(jobs.routes());
         return new JobServer(folder, jobs, models,
-                WebServer.start(ServerSettings.local(), Optional.of(KEY), routes, log::add), log);
+                WebServer.start(ServerSettings.local(), Optional.of(KEY), routes, log::add, PathKeys.NONE), log);
     }
 
     static Path dialogues(Path file, int rows) throws IOException {

@@ -10,6 +10,7 @@ import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.pick.BestOf;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.tensor.DType;
@@ -43,7 +44,7 @@ class BestOfRoutesTest {
         Files.writeString(config, Files.readString(config).replace("2048", "1000000"));
         models.add(SmallServer.MODEL, folder);
         server = new SmallServer(models, WebServer.start(ServerSettings.local(), Optional.empty(),
-                OpenAiRoutes.of(models, new Metrics()), _ -> {}), List.of());
+                OpenAiRoutes.of(models, new Metrics()), _ -> {}, PathKeys.NONE), List.of());
     }
 
     @AfterEach

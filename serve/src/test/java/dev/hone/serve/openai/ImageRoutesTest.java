@@ -9,6 +9,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -39,7 +40,7 @@ class ImageRoutesTest {
         }, "", 8), WeightFormat.AUTO, Map::of, Optional.empty());
         models.add(SmallServer.MODEL, model);
         return new SmallServer(models, WebServer.start(ServerSettings.local(), Optional.empty(),
-                OpenAiRoutes.of(models, new Metrics()), System.err::println), List.of());
+                OpenAiRoutes.of(models, new Metrics()), System.err::println, PathKeys.NONE), List.of());
     }
 
     private static String url(String name) { return Image.of(MODEL.resolve("images").resolve(name)).dataUrl(); }

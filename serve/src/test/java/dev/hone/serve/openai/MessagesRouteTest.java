@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.serve.Json;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -24,7 +25,7 @@ class MessagesRouteTest {
 
     private final ScriptedModel model = new ScriptedModel();
     private final WebServer server = WebServer.start(ServerSettings.local(), Optional.of("secret"), model.routes(),
-            System.err::println);
+            System.err::println, PathKeys.NONE);
 
     @AfterEach
     void close() { server.close(); }

@@ -17,6 +17,7 @@ import com.openai.models.responses.ResponseFunctionToolCall;
 import com.openai.models.responses.ResponseInputItem;
 import com.openai.models.responses.ResponseStatus;
 import com.openai.models.responses.ResponseStreamEvent;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -33,7 +34,7 @@ class ResponsesRouteTest {
 
     private final ScriptedModel model = new ScriptedModel();
     private final WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), model.routes(),
-            System.err::println);
+            System.err::println, PathKeys.NONE);
     private final OpenAIClient client = OpenAIOkHttpClient.builder().baseUrl(server.url() + "/v1").apiKey("none")
             .responseValidation(true).build();
 

@@ -3,6 +3,7 @@ package dev.hone.serve.openai;
 import static dev.hone.serve.Waiting.patiently;
 
 import module java.base;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
@@ -24,7 +25,7 @@ class SlowAnswerTest {
             @Override public void cancel() { cancelled.set(true); }
         };
         try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
-                List.of(Route.get("/work", _ -> endless.respond(Map::of))), _ -> {})) {
+                List.of(Route.get("/work", _ -> endless.respond(Map::of))), _ -> {}, PathKeys.NONE)) {
             try (Socket client = new RawClient(server).open("GET", "/work", "")) {
                 patiently().untilTrue(begun);
             }

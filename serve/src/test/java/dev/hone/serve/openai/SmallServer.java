@@ -8,6 +8,7 @@ import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -42,7 +43,8 @@ public record SmallServer(ServedModels models, WebServer server, List<String> lo
                         each -> ModelText.open(each, "chatml"), queue, drafts),
                 WeightFormat.AUTO, Map::of, Optional.empty());
         models.add(MODEL, folder(folder));
-        return new SmallServer(models, WebServer.start(settings, key, OpenAiRoutes.of(models, new Metrics()), log::add),
+        return new SmallServer(models,
+                WebServer.start(settings, key, OpenAiRoutes.of(models, new Metrics()), log::add, PathKeys.NONE),
                 log);
     }
 

@@ -9,6 +9,7 @@ import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -72,8 +73,7 @@ final class TestSampler implements AutoCloseable {
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(WeightRoutes.of(models, weights));
         this.server = WebServer.start(new ServerSettings("127.0.0.1", 0, "", List.of(), "", 16, 1000, 0),
-                Optional.empty(),
-                routes, System.err::println);
+                Optional.empty(), routes, System.err::println, PathKeys.NONE);
         this.proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         proxy.setExecutor(threads);
         proxy.createContext("/", this::serve);

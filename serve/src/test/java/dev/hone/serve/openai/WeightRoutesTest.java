@@ -9,6 +9,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.serve.Json;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -37,7 +38,7 @@ class WeightRoutesTest {
         // Drafts would change the last bits of a repeated answer.
         small = SmallServer.start(Files.createDirectory(folder.resolve("model")), DType.FLOAT32, false);
         weights = WebServer.start(ServerSettings.local(), Optional.of(KEY), WeightRoutes.of(small.models(), shared),
-                small.log()::add);
+                small.log()::add, PathKeys.NONE);
     }
 
     @AfterEach

@@ -8,6 +8,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
@@ -38,7 +39,7 @@ class BoardPageTest {
 
     private WebServer serve(List<Route> pages, Board board, Route... more) {
         return WebServer.start(ServerSettings.local(), Optional.empty(), Stream.of(pages, board.routes(), List.of(more))
-                .flatMap(List::stream).toList(), System.err::println);
+                .flatMap(List::stream).toList(), System.err::println, PathKeys.NONE);
     }
 
     private static Locator button(Page page, String name) {

@@ -9,6 +9,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.openai.ScriptedModel;
@@ -25,7 +26,8 @@ class ChatPageTest {
 
     private final ScriptedModel model = new ScriptedModel();
     private final WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
-            Stream.concat(Pages.routes().stream(), model.routes().stream()).toList(), System.err::println);
+            Stream.concat(Pages.routes().stream(), model.routes().stream()).toList(), System.err::println,
+            PathKeys.NONE);
 
     @BeforeAll
     static void open() { browser = TestBrowser.open(); }

@@ -9,6 +9,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.eval.VersionRatings;
 import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
@@ -72,7 +73,8 @@ class FeedbackPagesTest {
                 new RecorderFolders(List.of(folder), each -> VersionRatings.read(List.of(each))), _ -> Map.of(),
                 Optional.empty());
         try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
-                Stream.concat(Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
+                Stream.concat(Pages.board().stream(), board.routes().stream()).toList(), System.err::println,
+                PathKeys.NONE)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);
             page.locator("#switch").click();
             assertThat(page.locator("#ratings h2")).hasText(new String[]{"chat", "router"});

@@ -9,6 +9,7 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
@@ -72,7 +73,8 @@ class PagePicturesTest {
         Board board = new Board(runs, Optional.of(new RunStarter(runs, "", String::valueOf)));
         try (TestBrowser browser = TestBrowser.open();
                 WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
-                        Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
+                        Pages.board().stream(), board.routes().stream()).toList(), System.err::println,
+                        PathKeys.NONE)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);
             page.setViewportSize(1200, 1040);
             page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(Pattern.compile("^reward"))).click();

@@ -3,6 +3,7 @@ package dev.hone.serve.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -12,7 +13,8 @@ class PagesTest {
     /** The policy forbids scripts and styles inside of the page, and text of models must never become HTML. */
     @Test
     void thePageNeedsNothingThatItsPolicyForbids() throws IOException {
-        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Pages.routes(), line -> {})) {
+        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Pages.routes(), line -> {},
+                PathKeys.NONE)) {
             RawClient client = new RawClient(server);
             RawClient.Answer page = client.send("GET", "/", "");
             assertThat(page.header("Content-Security-Policy")).contains("default-src 'self'").doesNotContain("unsafe");

@@ -7,6 +7,7 @@ import module java.base;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Request;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.PathKeys;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
@@ -35,7 +36,7 @@ class PicturesPageTest {
     private void chat(TestBrowser browser, Path picture) throws IOException {
         try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
                 Stream.concat(Pages.routes().stream(), new ScriptedModel().routes().stream()).toList(),
-                System.err::println)) {
+                System.err::println, PathKeys.NONE)) {
             Page page = browser.page(server, 390, ColorScheme.LIGHT);
             assertThat(page.locator(".welcome")).isVisible();
             page.locator("#files").setInputFiles(Files.writeString(folder.resolve("text.png"), "no picture"));

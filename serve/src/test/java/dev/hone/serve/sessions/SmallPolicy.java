@@ -49,7 +49,7 @@ record SmallPolicy(Decoder model, Policy policy) implements AutoCloseable {
     Task task(int index, String question) {
         List<Message> messages = List.of(Message.user(question));
         return new Task(index, messages, List.of(), policy.tokenizer().encode(policy.template()
-                .render(messages, ChatTemplate.Options.PROMPT).text()), Map.of("answer", "4"));
+                .render(messages, ChatTemplate.Options.PROMPT).text()), Map.of("answer", "4"), Map.of());
     }
 
     /** Plays one episode. */

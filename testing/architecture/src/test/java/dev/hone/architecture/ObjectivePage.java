@@ -4,9 +4,9 @@ import module java.base;
 import com.sun.source.doctree.DocCommentTree;
 import dev.hone.cli.Manual;
 import dev.hone.cli.main.Main;
-import dev.hone.config.Descriptions;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.SettingsTable;
 import dev.hone.objective.Need;
 import dev.hone.objective.registry.Objectives;
 
@@ -154,7 +154,7 @@ final class ObjectivePage {
     /** The table of a record. The values of an enum have a separate table, unless the description names them all. */
     private String settings(Class<? extends Record> record, String heading) {
         if (record.getRecordComponents().length == 0) { return ""; }
-        String table = DocMarkdown.linkPapers(Descriptions.markdownTable(record));
+        String table = DocMarkdown.linkPapers(SettingsTable.of(record));
         StringBuilder values = new StringBuilder();
         for (RecordComponent component : enumSettings(record).filter(each -> !namesAllValues(each)).toList()) {
             Class<?> type = element(component);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
-import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.SettingsTable;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.choice.MainSettings;
 import dev.hone.train.settings.JobSettings;
@@ -82,7 +82,7 @@ class SettingsPageTest {
         for (Class<? extends Record> type : types) {
             SettingGroup group = type.getAnnotation(SettingGroup.class);
             text.append("\n## ").append(group.value()).append("\n\n")
-                    .append(Descriptions.markdownTable(type, newDefaults()));
+                    .append(SettingsTable.of(type, newDefaults()));
         }
         return text.toString();
     }

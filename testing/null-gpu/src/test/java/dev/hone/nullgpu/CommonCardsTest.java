@@ -135,7 +135,8 @@ class CommonCardsTest {
                 Tensor scores = Tensors.zeros(DType.BFLOAT16, NullDevice.GPU, rows, 151_936);
                 long free = Machine.memoryAvailable(NullDevice.GPU);
                 long downloaded = Counter.DOWNLOADED_BYTES
-                        .during(() -> new DeviceSampler(sampling, false).choose(scores, questions));
+                        .during(() -> new DeviceSampler(sampling, false).tryChoose(scores, questions,
+                                Collections.nCopies(questions.size(), Map.of())));
                 assertThat(downloaded).isEqualTo(rows * 4L * Double.BYTES);
                 assertThat(Gpu.memoryReserved(NullDevice.GPU) - (Machine.memory(NullDevice.GPU) - free))
                         .isLessThan(sampling.equals(qwen) ? GIB / 4 : GIB);

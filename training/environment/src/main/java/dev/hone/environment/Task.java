@@ -22,9 +22,4 @@ public record Task(int index, List<Message> messages, List<?> tools, int[] promp
         facts = RowTexts.copyOf(facts);
         variables = Map.copyOf(variables);
     }
-
-    /** A task without variables of the chat template. */
-    public Task(int index, List<Message> messages, List<?> tools, int[] promptIds, Map<String, String> facts) {
-        this(index, messages, tools, promptIds, facts, Map.of());
-    }
 }

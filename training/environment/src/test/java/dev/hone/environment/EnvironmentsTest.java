@@ -22,7 +22,7 @@ class EnvironmentsTest {
     Path folder;
 
     private static Task task(Map<String, String> columns, Object... tools) {
-        return new Task(0, List.of(Message.user("Go")), List.of(tools), new int[]{1}, columns);
+        return new Task(0, List.of(Message.user("Go")), List.of(tools), new int[]{1}, columns, Map.of());
     }
 
     @Test

@@ -52,7 +52,7 @@ class EpisodePlayerTest {
 
     private static Task task(int index) {
         return new Task(index, List.of(Message.user("Fill up the bolts.")), List.of(), new int[]{1, 2},
-                Map.of("wanted", "5"));
+                Map.of("wanted", "5"), Map.of());
     }
 
     private static Episode play(EnvironmentFactory environments, EpisodeLimits limits, GenerationConfig generation) {
@@ -116,7 +116,7 @@ class EpisodePlayerTest {
 
     private static Episode expecting(String calls, String... replies) {
         Task task = new Task(0, List.of(Message.user("Fill up.")), List.of(new AnnotatedTools(Stock.class).json()),
-                new int[]{1, 2}, Map.of("answers", calls));
+                new int[]{1, 2}, Map.of("answers", calls), Map.of());
         try (EpisodePlayer player = new EpisodePlayer(Environments.named("tools"), EpisodeLimits.DEFAULT)) {
             return player.play(List.of(task), policy.policy(), policy.replies(800, 1, replies)).getFirst();
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 class McpToolsTest {
     private static Environment start(String server) throws Exception {
         return Environments.named("mcp:" + server).create(
-                new Task(0, List.of(Message.user("Go")), List.of(), new int[]{1}, Map.of()),
+                new Task(0, List.of(Message.user("Go")), List.of(), new int[]{1}, Map.of(), Map.of()),
                 0);
     }
 

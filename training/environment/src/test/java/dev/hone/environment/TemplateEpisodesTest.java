@@ -135,7 +135,7 @@ class TemplateEpisodesTest {
         String answer = "Well.</think>Yes.</s>"; // the prompt can have opened the reasoning
         List<int[]> replies = Stream.concat(BEDS.stream().map(bed -> call(template, bed)), Stream.of(answer))
                 .map(TemplateEpisodesTest::pieces).toList();
-        Task task = new Task(0, List.of(QUESTION), List.of(), new int[]{1}, Map.of());
+        Task task = new Task(0, List.of(QUESTION), List.of(), new int[]{1}, Map.of(), Map.of());
         Episode episode;
         try (EpisodePlayer episodes = new EpisodePlayer((any, seed) -> new Garden(calls), EpisodeLimits.DEFAULT)) {
             episode = episodes.play(List.of(task), new Policy(player.engine(), policy.tokenizer(), template),

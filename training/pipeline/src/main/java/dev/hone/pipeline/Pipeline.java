@@ -299,8 +299,8 @@ public final class Pipeline {
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
         TrainingJob.RunContext context = new TrainingJob.RunContext(words, log, stop, Collective.ALONE,
-                config.origins(),
-                Stream.concat(listener.ofStages().stream(), Stream.of(progress)).toList(), List.of());
+                config.origins(), Stream.concat(listener.ofStages().stream(), Stream.of(progress)).toList(), List.of(),
+                Optional.empty());
         Stage.Outcome outcome;
         try (OutFolder _ = stage.claim(notes)) {
             outcome = StageLaunch.isNeeded(plan, stage, cluster)

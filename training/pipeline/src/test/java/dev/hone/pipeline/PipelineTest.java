@@ -10,6 +10,7 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.StoredManifest;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineSettings;
 import dev.hone.pipeline.result.PipelineRun;
@@ -89,7 +90,8 @@ class PipelineTest {
         write(file, "out: $folder/out\ndata: $folder/rows.jsonl\nmodel: " + Golden.path("runs", "init") + "\nstages:\n"
                 + stages);
         return new PipelinePlan(file,
-                Stream.of("sft", "dpo", "reward", "gkd", "ppo-lag").<Stage>map(FileStage::new).toList());
+                Stream.of("sft", "dpo", "reward", "gkd", "ppo-lag").<Stage>map(FileStage::new).toList(),
+                Overrides.of(Map.of()));
     }
 
     /** @return the decision for each stage */

@@ -36,13 +36,13 @@ public enum SetMetrics {
     METEOR_WORDNET(references -> Meteor.withWordNet().metric()),
     CIDER(references -> Cider.of(references).metric()),
     EXACT_MATCH(references -> SetMetric.mean("squad", AnswerWords::exactWithNumbers)),
-    F1(references -> SetMetric.mean("squad", (answer, given) -> AnswerWords.f1(answer, given, true)));
+    F1(references -> SetMetric.mean("squad", (answer, given) -> AnswerWords.f1(answer, given)));
 
     private final Function<List<List<String>>, SetMetric> maker;
 
     SetMetrics(Function<List<List<String>>, SetMetric> maker) { this.maker = maker; }
 
-    private static SetMetric bleu(BleuTokens tokens) { return new Bleu(tokens, false, Bleu.Smoothing.EXP); }
+    private static SetMetric bleu(BleuTokens tokens) { return new Bleu(tokens, Bleu.Smoothing.EXP); }
 
     /** @param references of all rows; some metrics compute weights from them */
     SetMetric metric(List<List<String>> references) {

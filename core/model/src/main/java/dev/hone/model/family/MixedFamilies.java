@@ -47,7 +47,8 @@ final class MixedFamilies {
     private MixedFamilies() {}
 
     private static void stack(SpecBuilder spec, IntFunction<Mixer> mixer) {
-        spec.architecture = new ModelSpec.Architecture.Mixed(layers(spec, mixer), false, Optional.empty());
+        spec.architecture = new ModelSpec.Architecture.Mixed(layers(spec, mixer), false, Optional.empty(),
+                Optional.empty());
     }
 
     private static List<LayerSpec> layers(SpecBuilder spec, IntFunction<Mixer> mixer) {
@@ -78,7 +79,7 @@ final class MixedFamilies {
         spec.config.requireOneOf("output_gate_type", "silu", "swish");
         spec.rotary(0.25);
         spec.architecture = new ModelSpec.Architecture.Mixed(qwenLayers(spec, interleaved, Optional.empty()), false,
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 
     /** The delta rule mixed with gated attention. */
@@ -197,7 +198,7 @@ final class MixedFamilies {
             case "mlp", "-" -> new LayerSpec(Optional.empty(), spec.width);
             case "moe", "E" -> new LayerSpec(Optional.empty(), 0);
             default -> throw config.wrong(key, kinds.get(layer), LINEAR + ", " + FULL + ", mlp or moe");
-        }), false, Optional.empty());
+        }), false, Optional.empty(), Optional.empty());
     }
 
     /** The limits of Mamba's time step. transformers writes an infinite one as an object. */
@@ -302,7 +303,7 @@ final class MixedFamilies {
         spec.architecture = new ModelSpec.Architecture.Mixed(
                 spec.each(layer -> new LayerSpec(Optional.of(attention.get(layer)),
                         layer >= wideFrom ? 2 * spec.width : spec.width)),
-                true, layerInputs(config));
+                true, layerInputs(config), Optional.empty());
     }
 
     private static SelfAttention gemmaAttention(SpecBuilder spec, int layer) {

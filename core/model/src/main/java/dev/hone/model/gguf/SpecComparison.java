@@ -26,7 +26,8 @@ final class SpecComparison {
     /** A plain transformer equals a mixed stack of the same layers. */
     private static ModelSpec withLayerList(ModelSpec spec) {
         if (!(spec.architecture() instanceof ModelSpec.Architecture.Transformer)) { return spec; }
-        return new ModelSpec(new ModelSpec.Architecture.Mixed(spec.layers(), false, Optional.empty()), spec.size(),
+        return new ModelSpec(new ModelSpec.Architecture.Mixed(spec.layers(), false, Optional.empty(), Optional.empty()),
+                spec.size(),
                 spec.attention(), spec.feedForward(), spec.norm(), spec.embedding(), spec.multipliers(), spec.dropout(),
                 spec.initialDeviation());
     }

@@ -119,24 +119,6 @@ public final class RewardModel implements Model {
         return new ScorerLoader(folder, dtype, device, quantisation).load();
     }
 
-    /**
-     * Opens any model folder for reward training. A causal or base model gets a new head, see {@link #fresh}. A reward
-     * model keeps its head but loses its normaliser, because training changes the scores. For other named classes, the
-     * output layer is new, and takes over the rows of the classes that it shares with the saved one.
-     *
-     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the existing
-     *     head has a different number of labels
-     */
-    public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device) {
-        return start(folder, options, dtype, device, Quantisation.NONE);
-    }
-
-    /** Like {@link #start(Path, HeadOptions, DType, Device)}, with quantised layers. The head is not quantised. */
-    public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device,
-            Quantisation quantisation) {
-        return new ScorerLoader(folder, dtype, device, quantisation).start(options, Optional.empty());
-    }
-
     /** Creates a model with random weights. */
     public static RewardModel random(HubConfig config, HeadOptions options, DType dtype, Device device) {
         return ScorerLoader.random(config, options, dtype, device);

@@ -58,9 +58,13 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
     }
 
     /**
-     * See {@link RewardModel#start}.
+     * Opens any model folder for reward training. A causal or base model gets a new head, see {@link RewardModel#fresh}. A reward
+     * model keeps its head but loses its normaliser, because training changes the scores. For other named classes, the
+     * output layer is new, and takes over the rows of the classes that it shares with the saved one.
      *
      * @param adapter the configuration of the head in an adapter that will be loaded
+     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the existing
+     *     head has a different number of labels
      */
     public RewardModel start(HeadOptions options, Optional<HubConfig> adapter) {
         HubConfig config = HubConfig.read(folder);

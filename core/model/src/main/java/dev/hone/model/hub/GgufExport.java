@@ -118,24 +118,14 @@ public final class GgufExport {
     /**
      * Exports a model. An adapter is merged into its base, in the form that the base had in training. The file is written
      * under a temporary name and renamed after the comparison. The name of a tower's file starts with {@code mmproj-}.
-     * Parts that are left out are logged as warnings.
      *
      * @param folder of a language model or an adapter
-     * @throws ModelException if llama.cpp does not support the model (before any file is written), or if the file's
-     *     outputs differ from the model's
-     * @throws dev.hone.text.DataException if llama.cpp does not support the tokenizer
-     */
-    public static Written write(Path folder, Path out, Kind kind) {
-        Report report = write(folder, out, kind,
-                GgufGeneration.read(AdapterFolder.text(folder)).tokenIds("eos_token_id"), true, (_, _) -> {});
-        report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
-        return report.written;
-    }
-
-    /**
      * @param endTokens the tokens that end a reply
      * @param images whether to export the tower of a model that sees
      * @param check gets the new file under its temporary name. If it throws, an earlier file stays.
+     * @throws ModelException if llama.cpp does not support the model (before any file is written), or if the file's
+     *     outputs differ from the model's
+     * @throws dev.hone.text.DataException if llama.cpp does not support the tokenizer
      */
     @Internal
     public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens, boolean images,

@@ -72,7 +72,7 @@ public final class ModelFolder {
         ObjectNode config = model.savedConfig();
         List<SafetensorsEntry> entries = entries(model, config, format.dtype(), weights);
         try (WeightLayout layout = new WeightLayout(model)) {
-            SafetensorsWriter.writeModelWithoutDigests(folder, layout.arrange(entries, Optional.of(format.dtype())),
+            SafetensorsWriter.writeModel(folder, layout.arrange(entries, Optional.of(format.dtype())),
                     format.shardBytes());
             layout.writeConfig(folder, config, format.dtype());
         }

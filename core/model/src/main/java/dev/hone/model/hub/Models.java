@@ -261,7 +261,7 @@ public final class Models {
         if (tokens.isPresent() && tokens.getAsInt() > HubConfig.read(base).count("vocab_size")) {
             Path grown = out.resolveSibling(out.getFileName() + ".base");
             try {
-                NewModel.resize(base, tokens.getAsInt(), grown, ModelFolder.Format.of(DType.FLOAT32));
+                NewModel.resize(base, tokens.getAsInt(), Map.of(), grown, ModelFolder.Format.of(DType.FLOAT32));
                 save(adapter, grown, out, format, codes);
             } finally {
                 HubFolder.remove(grown);

@@ -128,14 +128,6 @@ public final class NewModel {
      * rows, so a new token is initially as likely as an average one.
      *
      * @param rows new number of rows, at least the current one
-     */
-    public static void resize(Path model, int rows, Path out, ModelFolder.Format format) {
-        resize(model, rows, Map.of(), out, format);
-    }
-
-    /**
-     * Like {@link #resize(Path, int, Path, ModelFolder.Format)}, and also changes other values in the configuration.
-     *
      * @param others configuration keys with JSON values
      * @throws dev.hone.model.ModelException if the weights do not fit the new configuration
      */
@@ -155,7 +147,7 @@ public final class NewModel {
                 return HubFolder.entry(info.name(), info.dtype().floating() ? format.dtype() : info.dtype(), shape,
                         () -> grown(file.read(info.name()), shape[0]));
             }).toList();
-            SafetensorsWriter.writeModelWithoutDigests(out, ExpertTensors.stacked(entries, names.stored().experts()),
+            SafetensorsWriter.writeModel(out, ExpertTensors.stacked(entries, names.stored().experts()),
                     format.shardBytes());
         }
         ObjectNode changed = config.json();

@@ -22,7 +22,7 @@ class NewTokensTest {
     private Decoder grown(String name) {
         Path base = Golden.path("models", name);
         int rows = HubConfig.read(base).count("vocab_size");
-        NewModel.resize(base, rows + 3, folder, ModelFolder.Format.of(DType.FLOAT32));
+        NewModel.resize(base, rows + 3, Map.of(), folder, ModelFolder.Format.of(DType.FLOAT32));
         return Decoder.load(folder, DType.FLOAT32, Device.CPU);
     }
 

@@ -10,6 +10,8 @@ import dev.hone.model.family.Families;
 import dev.hone.model.family.HeadPlan;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
@@ -51,8 +53,8 @@ class EncoderFoldersTest {
                 family.names().stored().foreign().stream().map(prefix -> prefix + "bias").toList());
         assertThatThrownBy(() -> RewardModel.load(temporary, DType.FLOAT32, TestDevice.HERE))
                 .isInstanceOf(ModelException.class).hasMessageContaining("no " + head.output() + ".weight");
-        try (RewardModel base = RewardModel.start(temporary, HeadOptions.reward(2).withLabels(4), DType.FLOAT32,
-                TestDevice.HERE);
+        try (RewardModel base = new ScorerLoader(temporary, DType.FLOAT32, TestDevice.HERE, Quantisation.NONE)
+                .start(HeadOptions.reward(2).withLabels(4), Optional.empty());
                 RewardModel whole = RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE)) {
             HeadPlan.Dense dense = head.dense().orElseThrow();
             List<String> fresh = new ArrayList<>(

@@ -166,7 +166,7 @@ class MixedModelsTest {
     @Test
     void aResizedModelKeepsItsHashes() {
         Path folder = Golden.path("mixed_models", "qwen4_moe");
-        NewModel.resize(folder, 120, out, ModelFolder.Format.of(DType.FLOAT32));
+        NewModel.resize(folder, 120, Map.of(), out, ModelFolder.Format.of(DType.FLOAT32));
         try (Decoder before = load(folder); Decoder after = load(out); Scope scope = Scope.open()) {
             Packed row = pack(List.of(tokens(before, 9, 1)));
             near(logits(after, row).narrow(1, 0, before.vocabulary()), logits(before, row), "logits");

@@ -13,7 +13,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
-import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
 import dev.hone.model.layer.Quantisation;
@@ -59,7 +59,8 @@ class FamilyTableTest {
             JsonNode labels = HubConfig.read(model).json().path("id2label");
             HeadOptions head = new HeadOptions(labels.isEmpty() ? 2 : labels.size(), Optional.empty(),
                     OptionalInt.empty(), Optional.empty(), 1, false);
-            families.add(features(family, codes -> RewardModel.start(model, head, DType.FLOAT32, Device.CPU, codes)));
+            families.add(features(family,
+                    codes -> new ScorerLoader(model, DType.FLOAT32, Device.CPU, codes).start(head, Optional.empty())));
         }
         String table = """
                 | feature | families |

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
@@ -27,8 +28,9 @@ class MeanLayerTest {
     private Path folder;
 
     private static RewardModel start(Path model, String... classes) {
-        return RewardModel.start(model, new HeadOptions(classes.length, Optional.of(Pooling.MEAN), OptionalInt.empty(),
-                Optional.of(ScoreMeaning.classes(List.of(classes))), 1, false), DType.FLOAT32, Device.CPU);
+        return new ScorerLoader(model, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(new HeadOptions(classes.length, Optional.of(Pooling.MEAN), OptionalInt.empty(),
+                        Optional.of(ScoreMeaning.classes(List.of(classes))), 1, false), Optional.empty());
     }
 
     private static double[] scores(RewardModel model) {

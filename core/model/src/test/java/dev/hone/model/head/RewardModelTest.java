@@ -12,6 +12,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
@@ -209,8 +210,10 @@ class RewardModelTest {
     void fromACausalModelWithAFreshHeadAndBack(Pooling pooling) {
         Path causal = Golden.path("models", "llama");
         HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.of(3), Optional.empty(), 11, false);
-        try (RewardModel model = RewardModel.start(causal, options, DType.FLOAT32, Device.CPU);
-                RewardModel twin = RewardModel.start(causal, options, DType.FLOAT32, Device.CPU)) {
+        try (RewardModel model = new ScorerLoader(causal, DType.FLOAT32, Device.CPU, Quantisation.NONE).start(options,
+                Optional.empty());
+                RewardModel twin = new ScorerLoader(causal, DType.FLOAT32, Device.CPU, Quantisation.NONE).start(options,
+                        Optional.empty())) {
             assertThat(model.fresh()).containsExactly("score.weight");
             assertThat(model.notes()).noneMatch(note -> note.contains("score.weight"));
             model.normaliser(ScoreNormaliser.of(List.of(new double[]{1}, new double[]{4})));
@@ -227,7 +230,8 @@ class RewardModelTest {
                 assertThat(again.fresh()).isEmpty();
             }
         }
-        try (RewardModel trainedOn = RewardModel.start(temporary, options, DType.FLOAT32, Device.CPU)) {
+        try (RewardModel trainedOn = new ScorerLoader(temporary, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(options, Optional.empty())) {
             assertThat(trainedOn.normaliser()).as("of scores that will be others").isEmpty();
         }
         JsonNode config = Golden.json(temporary.resolve("config.json"));
@@ -239,8 +243,8 @@ class RewardModelTest {
 
     @Test
     void theLanguageModelHeadIsNeitherKeptNorSaved() {
-        try (RewardModel model = RewardModel.start(Golden.path("models", "llama"), HeadOptions.reward(1),
-                DType.FLOAT32, Device.CPU)) {
+        try (RewardModel model = new ScorerLoader(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU,
+                Quantisation.NONE).start(HeadOptions.reward(1), Optional.empty())) {
             ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
             try (SafetensorsFile file = SafetensorsFile.open(temporary.resolve("model.safetensors"))) {
                 assertThat(file.names()).contains("score.weight").doesNotContain(TensorNames.HEAD);
@@ -254,11 +258,12 @@ class RewardModelTest {
         Path folder = Golden.path("models", "bert_seqcls");
         JsonNode config = Golden.json(folder.resolve("config.json"));
         int labels = config.get("id2label").size();
-        try (RewardModel model = RewardModel.start(folder, HeadOptions.reward(1).withLabels(labels), DType.FLOAT32,
-                Device.CPU)) {
+        try (RewardModel model = new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(1).withLabels(labels), Optional.empty())) {
             assertThat(model.fresh()).isEmpty();
         }
-        assertThatThrownBy(() -> RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU))
+        assertThatThrownBy(() -> new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(1), Optional.empty()))
                 .isInstanceOf(ModelException.class).hasMessageContaining("classifier.weight")
                 .hasMessageContaining("[" + labels + ", " + config.get("hidden_size") + "], expected 1 rows");
     }
@@ -306,8 +311,10 @@ class RewardModelTest {
         Path start = Golden.path("runs", "init");
         Packed rows = new Packed(new int[]{5, 9, 17, 4, 8, 30, 31, 32}, new int[]{0, 5, 8},
                 new float[]{0, 0, 0, 1, 1, 0, 1, 1});
-        try (RewardModel model = RewardModel.start(start, options, DType.FLOAT32, Device.CPU);
-                RewardModel plain = RewardModel.start(start, HeadOptions.reward(5), DType.FLOAT32, Device.CPU)) {
+        try (RewardModel model = new ScorerLoader(start, DType.FLOAT32, Device.CPU, Quantisation.NONE).start(options,
+                Optional.empty());
+                RewardModel plain = new ScorerLoader(start, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                        .start(HeadOptions.reward(5), Optional.empty())) {
             assertThat(scores(model, rows)).isEqualTo(scores(plain, rows));
             assertThat(model.fresh()).contains("role_embeddings.weight");
             Parameter roles = model.parameters().stream().filter(each -> each.name().startsWith("role_embeddings"))
@@ -336,8 +343,8 @@ class RewardModelTest {
             ModelFolder.save(model, folder, ModelFolder.Format.of(DType.FLOAT32));
             assertThat(model.notes()).anyMatch(note -> note.contains("role embeddings"));
             try (RewardModel saved = RewardModel.load(folder, DType.FLOAT32, Device.CPU);
-                    RewardModel further = RewardModel.start(folder, HeadOptions.reward(5), DType.FLOAT32,
-                            Device.CPU)) {
+                    RewardModel further = new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                            .start(HeadOptions.reward(5), Optional.empty())) {
                 assertThat(scores(saved, rows)).isEqualTo(scores(model, rows)).isEqualTo(scores(further, rows))
                         .isNotEqualTo(scores(plain, rows));
             }

@@ -10,6 +10,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
@@ -138,7 +139,8 @@ class ScorerReadingTest {
         }
         Files.writeString(folder.resolve("config.json"), config.toString());
         try (RewardModel loaded = load(folder);
-                RewardModel started = RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU)) {
+                RewardModel started = new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                        .start(HeadOptions.reward(1), Optional.empty())) {
             for (RewardModel model : List.of(loaded, started)) {
                 List<String> lines = new ArrayList<>();
                 model.report(ChatTemplate.ofModelFolder(folder), lines::add);
@@ -190,7 +192,8 @@ class ScorerReadingTest {
         Files.writeString(config, Files.readString(config).replace("LlamaForScore", name));
         assertThatThrownBy(() -> load(folder)).isInstanceOf(ModelException.class)
                 .hasMessageContainingAll(name, "not supported");
-        assertThatThrownBy(() -> RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU))
+        assertThatThrownBy(() -> new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(1), Optional.empty()))
                 .isInstanceOf(ModelException.class).hasMessageContainingAll(name, "not supported");
     }
 }

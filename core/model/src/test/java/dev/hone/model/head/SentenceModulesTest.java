@@ -11,6 +11,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -45,9 +46,9 @@ class SentenceModulesTest {
     private static RewardModel start(Path folder) { return start(folder, Pooling.ofFrozen(HubConfig.read(folder))); }
 
     private static RewardModel start(Path folder, Optional<Pooling> pooling) {
-        return RewardModel.start(folder,
+        return new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE).start(
                 new HeadOptions(1, pooling, Tokenizer.load(folder).vocabulary().pad(), Optional.empty(), 1, false),
-                DType.FLOAT32, Device.CPU);
+                Optional.empty());
     }
 
     @Tag("golden")

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.GgufGeneration;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.GgufArchitecture;
@@ -102,7 +104,7 @@ class GgufExportTest {
     void aGraniteFileHasSeparateGatesAndBecomesAFolderAgain(String mixer, int experts, String positions,
             String architecture) {
         Path file = folder.resolve("granitemoehybrid.gguf");
-        assertThat(GgufExport.write(model("granitemoehybrid", 128, granite(mixer, experts, positions)), file, Kind.F16)
+        assertThat(export(model("granitemoehybrid", 128, granite(mixer, experts, positions)), file, Kind.F16)
                 .difference()).isLessThan(0.01);
         try (GgufFile read = GgufFile.open(file)) {
             assertThat(read.metadata().path(architecture + ".logit_scale").floatValue()).isEqualTo(0.8f);
@@ -123,7 +125,7 @@ class GgufExportTest {
     @ParameterizedTest
     @MethodSource("families")
     void theFileComputesWhatTheModelDoes(String family, Map<String, String> keys) {
-        assertThat(GgufExport.write(model(family, 128, keys), folder.resolve(family + ".gguf"), Kind.F16).difference())
+        assertThat(export(model(family, 128, keys), folder.resolve(family + ".gguf"), Kind.F16).difference())
                 .isLessThan(0.01);
     }
 
@@ -137,7 +139,7 @@ class GgufExportTest {
         Path file = folder.resolve(family + ".gguf");
         Map<String, String> keys = new HashMap<>(Map.of("tie_word_embeddings", "false", "initializer_range", "0.04"));
         if (family.equals("mixtral")) { keys.put("num_local_experts", "8"); }
-        GgufExport.write(model(family, 256, keys), file, kind);
+        export(model(family, 256, keys), file, kind);
         Map<String, String> types = new HashMap<>();
         try (GgufFile read = GgufFile.open(file)) {
             read.tensors().forEach(entry -> types.put(entry.name().replace("_exps", ""), entry.type().name()));
@@ -155,7 +157,7 @@ class GgufExportTest {
                 ? Map.of()
                 : Map.of("num_hidden_layers", "6", "head_dim", "32",
                         "query_pre_attn_scalar", "32", "sliding_window", "8");
-        GgufExport.write(model(family, 128, keys), file, Kind.F16);
+        export(model(family, 128, keys), file, Kind.F16);
         try (GgufFile read = GgufFile.open(file)) {
             read.metadata().put(architecture + ".attention.sliding_window", 0);
             HubConfig config = HubConfig.of(GgufArchitecture.of(read).config(read), "the file");
@@ -177,7 +179,7 @@ class GgufExportTest {
     @Test
     void expertsWithASeparateGateStayQuantised() {
         Path file = folder.resolve("experts.gguf");
-        GgufExport.write(model("qwen3_5_moe_text", 128, QWEN_EXPERTS), file, Kind.Q8_0);
+        export(model("qwen3_5_moe_text", 128, QWEN_EXPERTS), file, Kind.Q8_0);
         Path extracted = GgufFolder.of(file);
         try (Decoder model = Models.decoder(extracted, DType.FLOAT32, Device.CPU, Quantisation.STORED)) {
             assertThat(model.quantised().stream().flatMap(weight -> weight.parts().stream()))
@@ -197,7 +199,7 @@ class GgufExportTest {
                 .isTrue();
         ModelProbe.measure(model("qwen2", 128, Map.of())).write(model);
         Path refused = folder.resolve("refused/model.gguf");
-        assertThatThrownBy(() -> GgufExport.write(model, refused, Kind.Q4_K))
+        assertThatThrownBy(() -> export(model, refused, Kind.Q4_K))
                 .hasMessageContaining("is not the model that was trained");
         assertThat(folder.resolve("refused")).isEmptyDirectory();
     }
@@ -242,7 +244,7 @@ class GgufExportTest {
     void aModelWithTheHeadsOfIlqlIsRefused() throws IOException {
         Path model = seeing("smolvlm");
         Files.createFile(model.resolve(QValueHeads.FILE));
-        assertThatThrownBy(() -> GgufExport.write(model, folder.resolve("ilql.gguf"), Kind.F16))
+        assertThatThrownBy(() -> export(model, folder.resolve("ilql.gguf"), Kind.F16))
                 .hasMessageContainingAll("Q and V heads", "hone serve");
         assertThat(folder.resolve("ilql.gguf")).doesNotExist();
     }
@@ -344,5 +346,12 @@ class GgufExportTest {
         if (values.shape().length != 1) { return values; }
         return values.add(Tensors.of(new Random(name.hashCode()).doubles(values.count(), -0.3, 0.3).boxed().toList())
                 .to(DType.FLOAT32));
+    }
+
+    static GgufExport.Written export(Path model, Path file, Kind kind) {
+        return GgufExport
+                .write(model, file, kind, GgufGeneration.read(AdapterFolder.text(model)).tokenIds("eos_token_id"),
+                        true, (_, _) -> {})
+                .written();
     }
 }

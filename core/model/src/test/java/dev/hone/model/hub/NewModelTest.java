@@ -73,7 +73,7 @@ class NewModelTest {
     void newRowsAreTheMeanAndChangeNothingElse(String name) {
         Path model = Golden.path("models", name);
         int rows = HubConfig.read(model).count("vocab_size");
-        NewModel.resize(model, rows + 3, folder, ModelFolder.Format.of(DType.FLOAT32));
+        NewModel.resize(model, rows + 3, Map.of(), folder, ModelFolder.Format.of(DType.FLOAT32));
         try (Decoder before = Decoder.load(model, DType.FLOAT32, Device.CPU);
                 Decoder after = Decoder.load(folder, DType.FLOAT32, Device.CPU);
                 Scope scope = Scope.open()) {

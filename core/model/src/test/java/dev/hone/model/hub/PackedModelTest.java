@@ -72,7 +72,7 @@ class PackedModelTest {
     void aGgufFileDecodesInPlaceWithItsEmbedding(boolean nf4) {
         Quantisation quantisation = nf4 ? Quantisation.NF4 : Quantisation.STORED;
         Path file = folder.resolve("model.gguf");
-        GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0);
+        GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0, List.of(), true, (_, _) -> {});
         Path opened = GgufFolder.of(file);
         requireDecodingInPlace(opened, quantisation);
         try (Decoder model = Decoder.load(opened, DType.BFLOAT16, Device.CPU, quantisation)) {

@@ -17,6 +17,7 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.QuantisedWeight;
@@ -266,8 +267,9 @@ class QuantisedAdapterTest {
     @Test
     void rewardModelsStartWithAnAdapterAndADenseHead() {
         Path folder = Golden.path("models", "llama");
-        try (RewardModel model = RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, TestDevice.HERE,
-                Quantisation.NF4); Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(2, 2), "base", 1)) {
+        try (RewardModel model = new ScorerLoader(folder, DType.FLOAT32, TestDevice.HERE, Quantisation.NF4)
+                .start(HeadOptions.reward(1), Optional.empty());
+                Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(2, 2), "base", 1)) {
             train(model);
             assertThat(adapter.parameters()).anyMatch(parameter -> parameter.name().endsWith("score.weight"))
                     .allMatch(parameter -> parameter.gradient().isPresent());
@@ -374,8 +376,8 @@ class QuantisedAdapterTest {
     }
 
     static RewardModel scorer(Path folder, Quantisation how) {
-        return RewardModel.start(folder, HeadOptions.reward(0).withLabels(ScoreConfig.labels(HubConfig.read(folder))),
-                DType.FLOAT32, TestDevice.HERE, how);
+        return new ScorerLoader(folder, DType.FLOAT32, TestDevice.HERE, how)
+                .start(HeadOptions.reward(0).withLabels(ScoreConfig.labels(HubConfig.read(folder))), Optional.empty());
     }
 
     private static Model open(String name, Quantisation how) { return open(Golden.path("models", name), how); }

@@ -13,6 +13,7 @@ import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.tensor.DType;
@@ -166,8 +167,8 @@ class QuantisedModelTest {
     void rewardModelsKeepTheirHeadDense(String name) {
         Path folder = Golden.path("models", name);
         try (RewardModel model = QuantisedAdapterTest.scorer(folder, Quantisation.NF4);
-                RewardModel started = RewardModel.start(folder, HeadOptions.reward(1).withLabels(model.labels()),
-                        DType.FLOAT32, TestDevice.HERE, Quantisation.NF4)) {
+                RewardModel started = new ScorerLoader(folder, DType.FLOAT32, TestDevice.HERE, Quantisation.NF4)
+                        .start(HeadOptions.reward(1).withLabels(model.labels()), Optional.empty())) {
             ModelFolder.saveDequantised(model, temporary, ModelFolder.Format.of(DType.FLOAT32), Parameter::value);
             try (RewardModel dense = RewardModel.load(temporary, DType.FLOAT32, TestDevice.HERE);
                     RewardModel original = RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE);

@@ -21,25 +21,14 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     /** The number of values that {@link Kernels#sample} returns for each row. */
     private static final int READ = 3;
 
-    /** Whether the device can sample with these settings. Constraints need the host. */
-    public static boolean supports(Sampling sampling, AllowedTokens support) {
-        return support.constraint() == LogitsProcessor.NONE;
-    }
+    /** Whether the device can sample among these tokens. Constraints need the host. */
+    public static boolean supports(AllowedTokens support) { return support.constraint() == LogitsProcessor.NONE; }
 
     /**
-     * Chooses a token for each row.
+     * Chooses a token for each row; empty for rows with scores that are not finite.
      *
      * @param scores [N, V]
      * @param questions one per row; the allowed tokens are not used
-     */
-    public List<Choice> choose(Tensor scores, List<Question> questions) {
-        return tryChoose(scores, questions, Collections.nCopies(questions.size(), Map.of())).stream()
-                .map(each -> each.orElseThrow(Sampler::notFinite)).toList();
-    }
-
-    /**
-     * Like {@link #choose}, but returns empty values for rows with scores that are not finite.
-     *
      * @param offsets for each row, the values that {@link Penalties} add to its scores
      */
     public List<Optional<Choice>> tryChoose(Tensor scores, List<Question> questions,

@@ -77,8 +77,13 @@ class DeviceSamplerTest {
     private static List<Choice> choose(DeviceSampler sampler, float[][] scores, List<Question> questions) {
         try (Scope scope = Scope.open()) {
             Tensor all = Tensors.stack(Arrays.stream(scores).map(Tensors::of).toList(), 0);
-            return sampler.choose(all, questions);
+            return choose(sampler, all, questions);
         }
+    }
+
+    private static List<Choice> choose(DeviceSampler sampler, Tensor scores, List<Question> questions) {
+        return sampler.tryChoose(scores, questions, Collections.nCopies(questions.size(), Map.of())).stream()
+                .map(each -> each.orElseThrow(Sampler::notFinite)).toList();
     }
 
     @Test
@@ -118,7 +123,7 @@ class DeviceSamplerTest {
     void narrowScoresAreReadAsTheyAre() {
         try (Scope scope = Scope.open()) {
             Tensor scores = Tensors.of(new float[]{1, 5, 2, 7, 0, 7}, 2, 3).to(DType.BFLOAT16);
-            assertThat(new DeviceSampler(Sampling.GREEDY, false).choose(scores,
+            assertThat(choose(new DeviceSampler(Sampling.GREEDY, false), scores,
                     Collections.nCopies(2, SamplerTest.free(0))))
                     .extracting(Choice::token).containsExactly(1, 0);
         }
@@ -140,10 +145,10 @@ class DeviceSamplerTest {
     @Test
     void whatNeedsTheHostIsLeftToIt() {
         Sampling plain = Sampling.of(1, 0);
-        assertThat(DeviceSampler.supports(plain.withTopP(0.9), AllowedTokens.WHOLE.withMinNewTokens(3))).isTrue();
-        assertThat(DeviceSampler.supports(plain.withRepetitionPenalty(1.1), AllowedTokens.WHOLE)).isTrue();
-        assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.keeping())).isTrue();
-        assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.withConstraint(written -> TokenSet.of(1))))
+        assertThat(DeviceSampler.supports(AllowedTokens.WHOLE.withMinNewTokens(3))).isTrue();
+        assertThat(DeviceSampler.supports(AllowedTokens.WHOLE)).isTrue();
+        assertThat(DeviceSampler.supports(AllowedTokens.WHOLE.keeping())).isTrue();
+        assertThat(DeviceSampler.supports(AllowedTokens.WHOLE.withConstraint(written -> TokenSet.of(1))))
                 .isFalse();
     }
 }

@@ -74,21 +74,10 @@ public final class SafetensorsWriter {
      * @param folder the model folder, created if missing
      * @param entries the tensors, in file order
      * @param shardBytes maximum bytes of tensors per file; a larger tensor gets a separate file
-     * @return the weight files, in order
      * @throws SafetensorsException as {@link #write(Path, List, Map)}, and if the folder contains a model in the other
      *     layout, which readers could load instead of the new one
      */
-    public static List<Written> writeModel(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
-        return writeShards(folder, entries, shardBytes, true).stream().map(Staged::written).toList();
-    }
-
-    /** Like {@link #writeModel}, but faster: SHA-256 can take longer than the writing. */
-    public static void writeModelWithoutDigests(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
-        writeShards(folder, entries, shardBytes, false);
-    }
-
-    private static List<Staged> writeShards(Path folder, List<SafetensorsEntry> entries, long shardBytes,
-            boolean hashes) {
+    public static void writeModel(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
         if (shardBytes <= 0) {
             throw found("a shard size of " + shardBytes, "a positive number of bytes", folder,
                     "The usual size is " + DEFAULT_SHARD_BYTES + ".");
@@ -105,9 +94,9 @@ public final class SafetensorsWriter {
         }
         Staged.requireRoom(folder, total);
         if (shards.size() == 1) {
-            try (Staged single = stage(folder.resolve(SINGLE), entries, PYTORCH, hashes)) {
+            try (Staged single = stage(folder.resolve(SINGLE), entries, PYTORCH, false)) {
                 single.commit();
-                return List.of(single);
+                return;
             }
         }
         List<Staged> staged = new ArrayList<>();
@@ -116,7 +105,7 @@ public final class SafetensorsWriter {
             for (List<SafetensorsEntry> shard : shards) {
                 String name = String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", staged.size() + 1,
                         shards.size());
-                staged.add(stage(folder.resolve(name), shard, PYTORCH, hashes));
+                staged.add(stage(folder.resolve(name), shard, PYTORCH, false));
                 shard.forEach(entry -> places.put(entry.name(), name));
             }
             byte[] index = index(places, total);
@@ -124,7 +113,6 @@ public final class SafetensorsWriter {
             staged.add(new Staged(file, index.length, false, out -> out.append(index)));
             removeOlder(file);
             staged.forEach(Staged::commit);
-            return staged.subList(0, shards.size());
         } finally {
             staged.forEach(Staged::close);
         }

@@ -58,7 +58,8 @@ class SafetensorsGoldenTest {
             long total = entries.stream().mapToLong(SafetensorsEntry::bytes).sum();
             assertThat(Golden.json(model.resolve(SafetensorsFile.INDEX)).at("/metadata/total_size").longValue())
                     .isEqualTo(total);
-            assertThat(SafetensorsWriter.writeModel(folder, entries, total / 2)).hasSizeGreaterThan(1);
+            SafetensorsWriter.writeModel(folder, entries, total / 2);
+            assertThat(folder.resolve(SafetensorsFile.INDEX)).exists();
             try (SafetensorsFile written = SafetensorsFile.ofModel(folder)) {
                 assertThat(written.names()).containsExactlyInAnyOrderElementsOf(tensors.names());
                 for (String name : tensors.names()) {

@@ -220,10 +220,9 @@ class SafetensorsWriterTest {
 
     @Test
     void writesOneFileWhereItFits() throws IOException {
-        List<SafetensorsWriter.Written> saved = SafetensorsWriter.writeModel(folder,
+        SafetensorsWriter.writeModel(folder,
                 List.of(entry("a", 6, 1), entry("b", 4, 2)), 10);
         assertThat(listing()).containsExactly("model.safetensors");
-        assertThat(saved).singleElement().satisfies(file -> assertThat(file.sha256()).hasSize(64));
         try (SafetensorsFile tensors = SafetensorsFile.ofModel(folder)) {
             assertThat(tensors.names()).containsExactly("a", "b");
         }
@@ -240,7 +239,7 @@ class SafetensorsWriterTest {
         List<SafetensorsEntry> entries = List.of(entry("c", 6, 1), entry("a", 4, 2), entry("b", 1, 3),
                 entry("huge", 25, 4),
                 entry("d", 10, 5), entry("none", 0, 0));
-        List<SafetensorsWriter.Written> saved = SafetensorsWriter.writeModel(folder, entries, 10);
+        SafetensorsWriter.writeModel(folder, entries, 10);
         assertThat(listing()).containsExactly("model-00001-of-00004.safetensors", "model-00002-of-00004.safetensors",
                 "model-00003-of-00004.safetensors", "model-00004-of-00004.safetensors", "model.safetensors.index.json");
         assertThat(new JsonMapper().readTree(folder.resolve(SafetensorsFile.INDEX).toFile()))
@@ -254,8 +253,6 @@ class SafetensorsWriterTest {
                 entry.source().lend(bytes -> assertThat(tensors.data(entry.name()).mismatch(bytes)).isEqualTo(-1));
             }
         }
-        assertThat(saved).hasSize(4).allSatisfy(
-                file -> assertThat(Files.size(file.file())).isEqualTo(file.bytes()));
     }
 
     @Test
@@ -311,17 +308,5 @@ class SafetensorsWriterTest {
         assertThatThrownBy(() -> SafetensorsWriter.writeModel(folder.resolve("not/yet"), List.of(huge), 5))
                 .isInstanceOf(SafetensorsException.class).hasMessageContaining("bytes free");
         assertThat(listing()).isEmpty();
-    }
-
-    @Test
-    void aModelWithoutDigestsHasTheSameFiles() {
-        List<SafetensorsEntry> entries = List.of(entry("a", 6, 1), entry("b", 6, 2));
-        for (int shardBytes : List.of(10, 12)) {
-            Path plain = folder.resolve("plain" + shardBytes);
-            SafetensorsWriter.writeModelWithoutDigests(plain, entries, shardBytes);
-            assertThat(SafetensorsWriter.writeModel(folder.resolve("hashed" + shardBytes), entries, shardBytes))
-                    .hasSize(shardBytes == 10 ? 2 : 1).extracting(SafetensorsWriter.Written::file)
-                    .allSatisfy(file -> assertThat(plain.resolve(file.getFileName())).hasSameBinaryContentAs(file));
-        }
     }
 }

@@ -18,14 +18,8 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
         List<String> fields, long characters, ImageOptions images) {
     public ReadOptions { fields = List.copyOf(fields); }
 
-    /** Keeps all samples. */
-    public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
-            List<String> fields) {
-        this(columns, dialogueFormat, skipBadRows, kind, fields, Long.MAX_VALUE, ImageOptions.NONE);
-    }
-
     public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind) {
-        this(columns, dialogueFormat, skipBadRows, kind, List.of());
+        this(columns, dialogueFormat, skipBadRows, kind, List.of(), Long.MAX_VALUE, ImageOptions.NONE);
     }
 
     /** Demonstrations. */

@@ -30,14 +30,9 @@ public final class SampleReader extends PassageReader {
     }
 
     /**
-     * The samples of a row: usually one, but one for each instance of an instruction and for each ranked message of a
+     * The samples of the row: usually one, but one for each instance of an instruction and for each ranked message of a
      * tree.
      */
-    public static List<Sample> read(Row row, Schema schema) {
-        return new SampleReader(row, schema, Optional.of(new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts())))
-                .read();
-    }
-
     List<Sample> read() {
         Map<String, Object> variables = variables(row);
         return samples().stream().map(sample -> with(variables, sample).at(row.origin())).toList();

@@ -55,14 +55,7 @@ public interface ConversationRenderer {
     }
 
     /** Renders with a chat template. */
-    static ConversationRenderer of(ChatTemplate template) { return of(template, List.of(), Map.of()); }
-
-    /**
-     * Renders all conversations with the same tools and variables.
-     *
-     * @param variables additional variables of the template, such as {@code enable_thinking}
-     */
-    static ConversationRenderer of(ChatTemplate template, List<?> tools, Map<String, Object> variables) {
-        return new TemplateRenderer(template, tools, variables, false);
+    static ConversationRenderer of(ChatTemplate template) {
+        return new TemplateRenderer(template, List.of(), Map.of(), false);
     }
 }

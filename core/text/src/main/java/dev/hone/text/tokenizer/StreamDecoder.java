@@ -26,15 +26,15 @@ public final class StreamDecoder {
     public String next(int id) {
         if (size == window.length) { window = Arrays.copyOf(window, size * 2); }
         window[size++] = id;
-        String text = decode(0, size);
+        String text = decode(size);
         return !text.isEmpty() && text.charAt(text.length() - 1) == INCOMPLETE ? "" : emit(text);
     }
 
     /** The remaining text at the end of a reply; an incomplete character becomes U+FFFD. */
-    public String flush() { return emit(decode(0, size)); }
+    public String flush() { return emit(decode(size)); }
 
     private String emit(String text) {
-        String before = decode(0, emittedTokens);
+        String before = decode(emittedTokens);
         if (text.length() <= before.length()) { return ""; }
         System.arraycopy(window, emittedTokens, window, 0, size - emittedTokens);
         size -= emittedTokens;
@@ -42,7 +42,5 @@ public final class StreamDecoder {
         return text.substring(before.length());
     }
 
-    private String decode(int from, int to) {
-        return from == to ? "" : decoder.apply(Arrays.copyOfRange(window, from, to));
-    }
+    private String decode(int length) { return length == 0 ? "" : decoder.apply(Arrays.copyOf(window, length)); }
 }

@@ -20,7 +20,7 @@ class ShapeReaderTest {
         Row row = new Row((ObjectNode) JsonText.MAPPER.readTree(json.replace('\'', '"')), Origin.NOWHERE);
         Schema schema = new SchemaDetector(List.of(row)).detect(kind, Columns.detected());
         Schema marked = schema.withDialogues(DialogueFormat.in(List.of(row), schema.texts()));
-        return SampleReader.read(row, marked).stream().map(sample -> kind == DataKind.DEMONSTRATIONS
+        return RowSamples.of(row, marked).stream().map(sample -> kind == DataKind.DEMONSTRATIONS
                 ? sample.best()
                 : sample).map(ShapeReaderTest::shown).collect(Collectors.joining(" || "));
     }

@@ -108,6 +108,6 @@ class ChatEncodingTest {
                 variables.put(option.getKey(), JsonText.plain(option.getValue()));
             }
         });
-        return ConversationRenderer.of(template, List.of(), variables);
+        return ConversationRenderer.of(template).withVariables(variables);
     }
 }

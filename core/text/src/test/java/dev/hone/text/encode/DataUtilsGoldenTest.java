@@ -12,8 +12,8 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
+import dev.hone.text.data.RowSamples;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SampleReader;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.Shape;
@@ -56,7 +56,7 @@ class DataUtilsGoldenTest {
     private static Sample sample(DataKind kind, JsonNode fields) {
         Row row = row(fields);
         Schema schema = new SchemaDetector(List.of(row)).detect(kind, Columns.detected());
-        return SampleReader.read(row, schema).getFirst();
+        return RowSamples.of(row, schema).getFirst();
     }
 
     /** A passage as the golden file writes it. */

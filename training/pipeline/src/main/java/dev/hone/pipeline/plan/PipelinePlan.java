@@ -53,8 +53,6 @@ public final class PipelinePlan {
     private final Map<String, Made> made = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    public PipelinePlan(Path file, List<Stage> kinds) { this(file, kinds, Overrides.of(Map.of())); }
-
     public PipelinePlan(Path file, List<Stage> kinds, Overrides flags) { this(new PipelineFile(file), kinds, flags); }
 
     /** Reads no model and no data; see {@link #fetch}. */

@@ -43,14 +43,9 @@ public final class AnswerWords {
         return SIGNED_OR_DECIMAL.matcher(text).results().map(MatchResult::group).toList();
     }
 
-    /**
-     * The F score of the words that answer and reference share.
-     *
-     * @param unanswerable whether an empty answer to an unanswerable question is correct, as in SQuAD 2.0 but not in
-     *     1.1
-     */
-    public static double f1(String answer, List<String> references, boolean unanswerable) {
-        return of(references).mapToDouble(reference -> f1(words(answer), words(reference), unanswerable)).max()
+    /** The F score of the shared words. An empty answer to an unanswerable question is correct, as in SQuAD 2.0. */
+    public static double f1(String answer, List<String> references) {
+        return of(references).mapToDouble(reference -> f1(words(answer), words(reference))).max()
                 .orElse(0);
     }
 
@@ -58,8 +53,8 @@ public final class AnswerWords {
         return references.isEmpty() ? Stream.of("") : references.stream();
     }
 
-    private static double f1(List<String> answer, List<String> reference, boolean unanswerable) {
-        if (unanswerable && (answer.isEmpty() || reference.isEmpty())) { return answer.equals(reference) ? 1 : 0; }
+    private static double f1(List<String> answer, List<String> reference) {
+        if (answer.isEmpty() || reference.isEmpty()) { return answer.equals(reference) ? 1 : 0; }
         int shared = NGrams.shared(NGrams.count(answer, 1), NGrams.count(reference, 1));
         return shared == 0 ? 0 : 2.0 * shared / (answer.size() + reference.size());
     }

@@ -8,23 +8,18 @@ import module java.base;
  * not as a mean of row scores. For a single row, orders longer than the text are ignored.
  *
  * @param tokens how texts are split
- * @param lowerCase whether case is ignored
  * @param smoothing replaces a precision of 0
  */
-public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) implements SetMetric {
+public record Bleu(BleuTokens tokens, Smoothing smoothing) implements SetMetric {
     private static final int ORDER = 4;
     private static final int CANDIDATE = 2 * ORDER;
     private static final int REFERENCE = CANDIDATE + 1;
-    private static final Bleu DEFAULT = new Bleu(BleuTokens.V13A, false, Smoothing.EXP);
+    private static final Bleu DEFAULT = new Bleu(BleuTokens.V13A, Smoothing.EXP);
 
     /** The precision of an order without matches (Chen and Cherry 2014). */
     public enum Smoothing {
         /** Half a match for the first such order, a quarter for the next, and so on. */
         EXP("exp"),
-        /** A tenth of a match. */
-        FLOOR("floor[0.10]"),
-        /** Adds one match and one n-gram to every order from 2. */
-        ADD_K("add-k[1.00]"),
         /** 0, which makes BLEU 0. */
         NONE("none");
 
@@ -82,9 +77,7 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
         return counts;
     }
 
-    private List<String> split(String text) {
-        return tokens.split((lowerCase ? text.toLowerCase(Locale.ROOT) : text).stripTrailing());
-    }
+    private List<String> split(String text) { return tokens.split(text.stripTrailing()); }
 
     /** Returns the nearest reference length; the shorter one of two equally near lengths. */
     private static int nearest(int length, List<List<String>> references) {
@@ -112,17 +105,12 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
         List<Double> precisions = new ArrayList<>();
         double stand = 1;
         for (int n = 0; n < ORDER; n++) {
-            double more = smoothing == Smoothing.ADD_K && n > 0 ? 1 : 0;
-            double total = sums[ORDER + n] + more;
-            double matches = sums[n] + more;
+            double total = sums[ORDER + n];
+            double matches = sums[n];
             if (total == 0) { break; }
             if (matches == 0) {
                 stand /= 2;
-                matches = switch (smoothing) {
-                    case EXP -> stand;
-                    case FLOOR -> 0.1;
-                    case ADD_K, NONE -> 0;
-                };
+                matches = smoothing == Smoothing.EXP ? stand : 0;
             }
             precisions.add(100 * matches / total);
         }
@@ -142,7 +130,7 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
      * no smoothing, and the length of the shortest reference. A set without a common 4-gram scores 0.
      */
     public static SetMetric withoutSmoothing() {
-        Bleu plain = new Bleu(BleuTokens.NONE, false, Smoothing.NONE);
+        Bleu plain = new Bleu(BleuTokens.NONE, Smoothing.NONE);
         return new SetMetric() {
             @Override public double[] counts(String answer, List<String> references) {
                 double[] counts = plain.counts(answer, references);
@@ -159,8 +147,8 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
     }
 
     @Override public String signature(int references) {
-        return "nrefs:" + (references == 0 ? "var" : references) + "|case:" + (lowerCase ? "lc" : "mixed")
-                + "|eff:no|tok:" + tokens.label() + "|smooth:" + smoothing.label + "|version:" + version();
+        return "nrefs:" + (references == 0 ? "var" : references) + "|case:mixed|eff:no|tok:" + tokens.label()
+                + "|smooth:" + smoothing.label + "|version:" + version();
     }
 
     /** Returns Hone's version for the signature. */

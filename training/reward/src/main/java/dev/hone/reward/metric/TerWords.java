@@ -5,18 +5,14 @@ import module java.base;
 /**
  * The ways in which sacreBLEU splits texts for {@link Ter}.
  *
- * @param lowerCase whether case is ignored
- * @param normalised whether punctuation marks are split off, as tercom does
- * @param punctuation whether punctuation marks count
- * @param asian whether these rules also hold for Chinese and Japanese text: each ideograph becomes a word
+ * @param asian whether punctuation marks are split off, as tercom does, and each ideograph becomes a word
  */
-public record TerWords(boolean lowerCase, boolean normalised, boolean punctuation, boolean asian) {
+public record TerWords(boolean asian) {
     /** sacreBLEU's defaults: lower case, words between blanks. */
-    public static final TerWords DEFAULT = new TerWords(true, false, true, false);
+    public static final TerWords DEFAULT = new TerWords(false);
     /** For Chinese and Japanese text: ideographs and punctuation marks are words. */
-    public static final TerWords ASIAN = new TerWords(true, true, true, true);
+    public static final TerWords ASIAN = new TerWords(true);
 
-    private static final Pattern MARKS = Pattern.compile("[.,?:;!\"()]");
     private static final Pattern WIDE_MARKS = Pattern.compile(
             "[\\u3001\\u3002\\u3008-\\u3011\\u3014-\\u301f\\uff61-\\uff65\\u30fb．，？：；！＂（）]");
     /** Ideographs, their strokes and radicals, and enclosed letters. */
@@ -24,16 +20,8 @@ public record TerWords(boolean lowerCase, boolean normalised, boolean punctuatio
             "[\\u2e80-\\u2eff\\u31c0-\\u31ef\\u3200-\\u4dbf\\u4e00-\\u9fff\\uf900-\\ufaff\\ufe30-\\ufe4f]");
 
     List<String> split(String text) {
-        String left = lowerCase ? text.toLowerCase(Locale.ROOT) : text;
-        if (normalised) {
-            left = normalised(left);
-            if (asian) { left = apart(WIDE_MARKS, apart(IDEOGRAPH, left)); }
-        }
-        if (!punctuation) {
-            left = MARKS.matcher(left).replaceAll("");
-            if (asian) { left = WIDE_MARKS.matcher(left).replaceAll(""); }
-        }
-        return NGrams.words(left);
+        String lower = text.toLowerCase(Locale.ROOT);
+        return NGrams.words(asian ? apart(WIDE_MARKS, apart(IDEOGRAPH, normalised(lower))) : lower);
     }
 
     private static String apart(Pattern pattern, String text) { return pattern.matcher(text).replaceAll(" $0 "); }
@@ -43,10 +31,5 @@ public record TerWords(boolean lowerCase, boolean normalised, boolean punctuatio
         return Bleu.numbersKept(Bleu.symbolsApart(" " + joined + " ").replace("'s ", " 's "));
     }
 
-    String signature() {
-        return "case:" + (lowerCase ? "lc" : "mixed") + "|tok:tercom|norm:" + word(normalised) + "|punct:"
-                + word(punctuation) + "|asian:" + word(asian);
-    }
-
-    private static String word(boolean value) { return value ? "yes" : "no"; }
+    String signature() { return "case:lc|tok:tercom|norm:%s|punct:yes|asian:%<s".formatted(asian ? "yes" : "no"); }
 }

@@ -60,7 +60,7 @@ public record TextMetric(
             case ROUGE_L_MAX -> Rouge.max(text, references);
             case ROUGE_LSUM -> Rouge.best(Rouge.Kind.LSUM, text, references, false).f();
             case EXACT_MATCH -> AnswerWords.exactWithNumbers(text, references);
-            case F1 -> AnswerWords.f1(text, references, true);
+            case F1 -> AnswerWords.f1(text, references);
             case TER -> -Ter.score(text, references) / PERCENT;
         });
     }

@@ -14,6 +14,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
@@ -163,8 +164,8 @@ class ModelRewardTest {
     /** As in Detoxify, each label has the sigmoid of its own logit. */
     @Test
     void independentLabelsOfTheAnswerAlone() throws IOException {
-        try (RewardModel three = RewardModel.start(Golden.path("runs", "init"), HeadOptions.reward(3).withLabels(3),
-                DType.FLOAT32, Device.CPU)) {
+        try (RewardModel three = new ScorerLoader(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU,
+                Quantisation.NONE).start(HeadOptions.reward(3).withLabels(3), Optional.empty())) {
             ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
         }
         Path config = model.resolve("config.json");
@@ -180,8 +181,8 @@ class ModelRewardTest {
 
     @Test
     void aClassifiersLabelAsLogOddsOrProbability() throws IOException {
-        try (RewardModel three = RewardModel.start(Golden.path("runs", "init"), HeadOptions.reward(3).withLabels(3),
-                DType.FLOAT32, Device.CPU)) {
+        try (RewardModel three = new ScorerLoader(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU,
+                Quantisation.NONE).start(HeadOptions.reward(3).withLabels(3), Optional.empty())) {
             ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
         }
         Path config = model.resolve("config.json");
@@ -224,7 +225,8 @@ class ModelRewardTest {
     void anAdapterOnThePolicysOwnBaseTakesNoSecondOne() {
         Path base = Golden.path("runs", "init");
         model = folder.resolve("adapter");
-        try (RewardModel scoring = RewardModel.start(base, HeadOptions.reward(7), DType.FLOAT32, Device.CPU)) {
+        try (RewardModel scoring = new ScorerLoader(base, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(7), Optional.empty())) {
             Adapter adapter = Adapter.fresh(scoring, LoraSpec.allLinear(2, 2), base.toString(), 1);
             adapter.parameters().forEach(each -> each.value().fill(0.05));
             adapter.save(model, DType.FLOAT32);
@@ -250,10 +252,10 @@ class ModelRewardTest {
     }
 
     private void saveAs(int labels, ScoreMeaning meaning) {
-        try (RewardModel made = RewardModel.start(Golden.path("runs", "init"),
-                new HeadOptions(labels, Optional.empty(), OptionalInt.empty(), Optional.of(meaning), 3, false),
-                DType.FLOAT32,
-                Device.CPU)) {
+        try (RewardModel made = new ScorerLoader(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU,
+                Quantisation.NONE)
+                .start(new HeadOptions(labels, Optional.empty(), OptionalInt.empty(), Optional.of(meaning), 3, false),
+                        Optional.empty())) {
             ModelFolder.save(made, model, ModelFolder.Format.of(DType.FLOAT32));
         }
     }

@@ -50,7 +50,7 @@ class EvaluationTextsTest {
                 assertThat(tokens.split(each.get("hypothesis").stringValue().stripTrailing()))
                         .as(tokens + " " + each.get("id").stringValue())
                         .isEqualTo(texts(each.get("sacrebleu_tokens").get(tokens.label())));
-                near(new Bleu(tokens, false, Bleu.Smoothing.EXP).score(each.get("hypothesis").stringValue(),
+                near(new Bleu(tokens, Bleu.Smoothing.EXP).score(each.get("hypothesis").stringValue(),
                         texts(each.get("references"))), each.get("bleu").get(tokens.label()),
                         tokens + " " + each.get("id").stringValue());
             }
@@ -61,20 +61,16 @@ class EvaluationTextsTest {
     void bleuOfSets() {
         Map<String, Bleu> kinds = new LinkedHashMap<>();
         for (BleuTokens tokens : BleuTokens.values()) {
-            kinds.put(tokens.label(), new Bleu(tokens, false, Bleu.Smoothing.EXP));
+            kinds.put(tokens.label(), new Bleu(tokens, Bleu.Smoothing.EXP));
         }
-        kinds.put("13a_lower", new Bleu(BleuTokens.V13A, true, Bleu.Smoothing.EXP));
-        kinds.put("13a_floor", new Bleu(BleuTokens.V13A, false, Bleu.Smoothing.FLOOR));
-        kinds.put("13a_add_k", new Bleu(BleuTokens.V13A, false, Bleu.Smoothing.ADD_K));
-        kinds.put("13a_none", new Bleu(BleuTokens.V13A, false, Bleu.Smoothing.NONE));
+        kinds.put("13a_none", new Bleu(BleuTokens.V13A, Bleu.Smoothing.NONE));
         sets((set, answers, references) -> kinds.forEach((name, bleu) -> {
             UsedJson expected = set.get("bleu").get(name);
             near(bleu.score(answers, references), expected.get("score"), name);
             double[] sums = sums(bleu, answers, references);
             for (int n = 0; n < 4; n++) {
-                int added = bleu.smoothing() == Bleu.Smoothing.ADD_K && n > 0 ? 1 : 0;
-                near(sums[n] + added, expected.get("counts").get(n), name);
-                near(sums[4 + n] + added, expected.get("totals").get(n), name);
+                near(sums[n], expected.get("counts").get(n), name);
+                near(sums[4 + n], expected.get("totals").get(n), name);
                 near(bleu.parts(sums, false).precisions().get(n), expected.get("precisions").get(n), name);
             }
             near(sums[8], expected.get("hypothesis_length"), name);
@@ -88,7 +84,7 @@ class EvaluationTextsTest {
         double[] sums = sums(bleu, answers("hypothesis"), references(false));
         near(sums[8], plain.get("hypothesis_length"), "RL4LMs");
         near(sums[9], plain.get("reference_length"), "RL4LMs");
-        Bleu.Parts parts = new Bleu(BleuTokens.NONE, false, Bleu.Smoothing.NONE).parts(sums, false);
+        Bleu.Parts parts = new Bleu(BleuTokens.NONE, Bleu.Smoothing.NONE).parts(sums, false);
         near(parts.brevity(), plain.get("brevity_penalty"), "RL4LMs");
         for (int n = 0; n < 4; n++) { near(parts.precisions().get(n) / 100, plain.get("precisions").get(n), "RL4LMs"); }
         assertThat(bleu.signature(1)).startsWith("nrefs:1|case:mixed|eff:no|tok:none|smooth:none|length:shortest|");
@@ -118,15 +114,14 @@ class EvaluationTextsTest {
                 near(chrf.score(answers, references), expected.get("score"), name);
                 signature(chrf, references, expected);
             });
-            Map.of("ter", TerWords.DEFAULT, "ter_normalized_asian", TerWords.ASIAN, "ter_no_punct_case",
-                    new TerWords(false, false, false, false)).forEach((name, words) -> {
-                        UsedJson expected = set.get("ter").get(name);
-                        near(Ter.metric(words).score(answers, references), expected.get("score"), name);
-                        double[] sums = sums(Ter.metric(words), answers, references);
-                        near(sums[0], expected.get("edits"), name);
-                        near(sums[1], expected.get("reference_length"), name);
-                        signature(Ter.metric(words), references, expected);
-                    });
+            Map.of("ter", TerWords.DEFAULT, "ter_normalized_asian", TerWords.ASIAN).forEach((name, words) -> {
+                UsedJson expected = set.get("ter").get(name);
+                near(Ter.metric(words).score(answers, references), expected.get("score"), name);
+                double[] sums = sums(Ter.metric(words), answers, references);
+                near(sums[0], expected.get("edits"), name);
+                near(sums[1], expected.get("reference_length"), name);
+                signature(Ter.metric(words), references, expected);
+            });
         });
         for (UsedJson each : cases) {
             String answer = each.get("hypothesis").stringValue();
@@ -280,7 +275,8 @@ class EvaluationTextsTest {
         meteorWithAndWithoutSynonyms();
         ciderOnTheSameWords();
         text.requireUsed(Map.of("\\.versions\\..*", "of the reference libraries", "\\.paired\\..*",
-                "read by StatisticsGoldenTest in module eval"));
+                "read by StatisticsGoldenTest in module eval", ".*\\.(13a_(lower|floor|add_k)|ter_no_punct_case)\\..*",
+                "not offered"));
     }
 
     @Test
@@ -369,13 +365,13 @@ class EvaluationTextsTest {
             // SQuAD reads a Chinese sentence as one word and keeps its punctuation. ScriptsTest has Hone's values.
             String scored = Scripts.occurIn(answer) ? "other" : answer;
             Map.of("exact", AnswerWords.exact(scored, references), "exact_v2", AnswerWords.exact(scored, references),
-                    "f1", AnswerWords.f1(scored, references, false), "f1_v2", AnswerWords.f1(scored, references, true))
+                    "f1_v2", AnswerWords.f1(scored, references))
                     .forEach((name, found) -> {
                         near(found, each.get(name), name + " " + answer);
                         sums.merge(name, found, Double::sum);
                     });
         }
         sums.forEach((name, sum) -> near(100 * sum / squad.get("cases").size(), squad.get(name), name));
-        squad.requireUsed(Map.of());
+        squad.requireUsed(Map.of(".*\\.f1", "SQuAD 1.1 is not offered"));
     }
 }

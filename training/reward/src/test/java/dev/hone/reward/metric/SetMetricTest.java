@@ -53,8 +53,8 @@ class SetMetricTest {
 
     @Test
     void signaturesNameTheSettings() {
-        assertThat(new Bleu(BleuTokens.INTL, true, Bleu.Smoothing.FLOOR).signature(0))
-                .startsWith("nrefs:var|case:lc|eff:no|tok:intl|smooth:floor[0.10]|version:hone-");
+        assertThat(new Bleu(BleuTokens.INTL, Bleu.Smoothing.NONE).signature(0))
+                .startsWith("nrefs:var|case:mixed|eff:no|tok:intl|smooth:none|version:hone-");
     }
 
     @Test

@@ -32,7 +32,7 @@ final class ChoiceScores {
                         best(found, choice -> question.choice(choice).getBytes(StandardCharsets.UTF_8).length)));
                 if (!alone.isEmpty()) {
                     scores.accept("acc_mutual_info", right(question, best(IntStream.range(0, found.size())
-                            .mapToObj(i -> new Found(found.get(i).logProb() - alone.get(i).logProb(), false, 0))
+                            .mapToObj(i -> new Found(found.get(i).logProb() - alone.get(i).logProb(), false))
                             .toList(), choice -> 1)));
                 }
             }

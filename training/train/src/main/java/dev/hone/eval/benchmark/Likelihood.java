@@ -42,9 +42,8 @@ public final class Likelihood {
      *
      * @param logProb sum over its tokens, in nats
      * @param greedy whether every token is the most probable one
-     * @param tokens number of tokens in the continuation
      */
-    public record Found(double logProb, boolean greedy, int tokens) {}
+    public record Found(double logProb, boolean greedy) {}
 
     /** A tokenised request. */
     record Tokens(int[] context, int[] ids) {
@@ -88,8 +87,8 @@ public final class Likelihood {
     }
 
     List<Found> scoreTokens(List<Tokens> requests) {
-        return each(requests).stream().map(read -> new Found(Arrays.stream(read.logProbs()).sum(), read.greedy(),
-                read.logProbs().length)).toList();
+        return each(requests).stream().map(read -> new Found(Arrays.stream(read.logProbs()).sum(), read.greedy()))
+                .toList();
     }
 
     /** The log-probability of each token of a continuation. */

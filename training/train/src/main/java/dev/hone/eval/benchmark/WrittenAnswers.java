@@ -55,7 +55,7 @@ final class WrittenAnswers {
             }
             default -> {
                 scores.put("exact_match", Score.of(AnswerWords.exact(answer, expected)));
-                scores.put("f1", Score.of(AnswerWords.f1(answer, expected, true)));
+                scores.put("f1", Score.of(AnswerWords.f1(answer, expected)));
             }
         }
         return scores;

@@ -10,7 +10,7 @@ import org.hipparchus.linear.MatrixUtils;
  * the preference for the model from the preference for length.
  *
  * @param winRate estimated win rate if both answers always had the same length
- * @param weights of the model, of the difference in length, and of the difficulty if it was given
+ * @param weights of the model and of the difference in length
  */
 public record LengthControlled(double winRate, List<Double> weights) {
     /** Regularisation that keeps the weights finite if one model always wins. */
@@ -24,19 +24,12 @@ public record LengthControlled(double winRate, List<Double> weights) {
      * @param baseline lengths of the other model's answers
      */
     public static LengthControlled of(double[] preferences, int[] lengths, int[] baseline) {
-        return of(preferences, lengths, baseline, Optional.empty());
-    }
-
-    /** @param difficulty of each question, fixed in advance */
-    static LengthControlled of(double[] preferences, int[] lengths, int[] baseline, Optional<double[]> difficulty) {
         double[] longer = IntStream.range(0, lengths.length).mapToDouble(i -> baseline[i] - lengths[i]).toArray();
         double deviation = longer.length < 2 ? 0 : Sample.deviation(longer);
         double[][] rows = new double[longer.length][];
         for (int i = 0; i < rows.length; i++) {
             double length = deviation == 0 ? 0 : Math.tanh(longer[i] / deviation);
-            rows[i] = difficulty.isPresent()
-                    ? new double[]{1, length, difficulty.get()[i]}
-                    : new double[]{1, length};
+            rows[i] = new double[]{1, length};
         }
         boolean decided = Arrays.stream(preferences).allMatch(each -> each == 1)
                 || Arrays.stream(preferences).allMatch(each -> each == 0);

@@ -148,7 +148,8 @@ public final class SettingChoice {
         // Several ranks must agree on their steps, and the user's max_steps has a separate origin: the job sizes these.
         boolean sizes = hardware.devices() == 1 && !given.containsKey(SettingRules.STEPS);
         Map<String, Object> steps = Map.of(SettingRules.STEPS, within.steps());
-        SettingRules.Chosen shorter = SettingRules.choose(entry, task, profile, joined(given, steps), run.hasVerdict());
+        SettingRules.Chosen shorter = SettingRules.choose(entry, task, profile, joined(given, steps), run.hasVerdict(),
+                Optional.empty());
         notices.addAll((sizes ? shorter : rules).notices());
         Map<String, Object> chosen = joined(sizes ? joined(shorter.settings(), steps) : rules.settings(), ofData);
         return new Sized(chosen, sizes, Optional.of(within));

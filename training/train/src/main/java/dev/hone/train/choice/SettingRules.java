@@ -95,18 +95,14 @@ final class SettingRules {
 
     /** Chooses for the usual method of the task. */
     static Chosen choose(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
-        return choose(Objectives.find(task.supervision().method()).orElseThrow(), task, model, given, checked);
+        return choose(Objectives.find(task.supervision().method()).orElseThrow(), task, model, given, checked,
+                Optional.empty());
     }
 
     /**
      * @param given the user's values, by the main names of their keys
      * @param checked whether the run has a verdict
      */
-    static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
-            boolean checked) {
-        return choose(method, task, model, given, checked, Optional.empty());
-    }
-
     static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
             boolean checked, Optional<RlhfStage> stage) {
         SettingRules run = new SettingRules(method, task, model, given, checked, stage);

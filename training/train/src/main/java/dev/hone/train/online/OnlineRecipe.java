@@ -302,6 +302,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** Measures the rewards of new completions, for the verdict. */
     Subject subject(Sources sources, Decoder policy) {
-        return new RewardedPolicy(policy, sources.training(), text, online.samples());
+        return new RewardedPolicy(sources.training(), text, online.samples());
     }
 }

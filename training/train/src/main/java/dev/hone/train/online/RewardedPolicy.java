@@ -1,6 +1,5 @@
 package dev.hone.train.online;
 
-import dev.hone.model.backbone.Decoder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -11,5 +10,4 @@ import dev.hone.train.online.collect.RolloutCollector;
  * @param collector has the run's rewards and its settings for sampling
  * @param samples completions per prompt in training
  */
-public record RewardedPolicy(Decoder policy, RolloutCollector collector, PromptText text,
-        int samples) implements Subject {}
+public record RewardedPolicy(RolloutCollector collector, PromptText text, int samples) implements Subject {}

@@ -6,27 +6,20 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * Adafactor (arXiv 1804.04235) as in transformers, without the first moment. It stores one mean of squared gradients
- * per row and one per column of a matrix instead of one per weight. Each matrix of a fused parameter has separate
- * statistics. State: {@code exp_avg_sq_row} and {@code exp_avg_sq_col} for a matrix, {@code exp_avg_sq} for a vector.
+ * Adafactor (arXiv 1804.04235) as transformers' trainer uses it: no first moment, the learning rate as given.
+ * It stores one mean of squared gradients per row and one per column of a matrix instead of one per weight. Each matrix
+ * of a fused parameter has separate statistics. State: {@code exp_avg_sq_row} and {@code exp_avg_sq_col} for a matrix,
+ * {@code exp_avg_sq} for a vector.
  *
- * @param clipThreshold root mean square above which an update is scaled down
- * @param decayRate exponent d of the decay β₂ = 1 - stepᵈ of the means of squares
  * @param weightDecay per step, times the learning rate
- * @param scaleParameter whether the learning rate is multiplied by the root mean square of the weights
- * @param relativeStep whether to use the rate min(0.01, 1/√step) instead of the given learning rate
- * @param warmupInit whether the relative rate also starts with a linear warm-up of 1e-6 per step
  */
-record Adafactor(double clipThreshold, double decayRate, double weightDecay, boolean scaleParameter,
-        boolean relativeStep, boolean warmupInit) implements UpdateRule {
+record Adafactor(double weightDecay) implements UpdateRule {
     private static final String ROWS = "exp_avg_sq_row";
     private static final String COLUMNS = "exp_avg_sq_col";
     private static final String WHOLE = "exp_avg_sq";
     private static final double EPSILON = 1e-30;
-    private static final double LEAST_SCALE = 1e-3;
-
-    /** The defaults of transformers' trainer for {@code optim: adafactor}, with the learning rate as given. */
-    Adafactor(double weightDecay) { this(1, -0.8, weightDecay, false, false, false); }
+    /** The exponent d of the decay β₂ = 1 - stepᵈ of the means of squares. */
+    private static final double DECAY_RATE = -0.8;
 
     @Override
     public void addState(OptimizerSlot slot) { slot.parameter().slices().forEach(slice -> addState(slot, slice)); }
@@ -57,20 +50,16 @@ record Adafactor(double clipThreshold, double decayRate, double weightDecay, boo
         Tensor weights = slot.parameter().part(slot.weights(), slice);
         Tensor wide = slot.parameter().part(whole, slice).to(weights.dtype());
         Tensor gradient = gradientScale == 1 ? wide : wide.mul(gradientScale);
-        double rate = relativeStep
-                ? Math.min(warmupInit ? 1e-6 * slot.steps() : 1e-2, 1 / Math.sqrt(slot.steps()))
-                : learningRate;
         double decay = slot.decay(weightDecay);
         Tensor update = gradient.mul(inverseRoot(slot, slice, gradient));
-        update.divInPlace(rms(update).div(clipThreshold).clampMin(1));
+        update.divInPlace(rms(update).clampMin(1));
         if (decay != 0) { update.addInPlace(weights, decay); }
-        if (scaleParameter) { update.mulInPlace(rms(weights).clampMin(LEAST_SCALE)); }
-        weights.addInPlace(update, -rate);
+        weights.addInPlace(update, -learningRate);
     }
 
     /** 1/√ of the estimated mean of squares. The shape broadcasts to the gradient's shape. */
     private Tensor inverseRoot(OptimizerSlot slot, Parameter.Slice slice, Tensor gradient) {
-        double beta = 1 - Math.pow(slot.steps(), decayRate);
+        double beta = 1 - Math.pow(slot.steps(), DECAY_RATE);
         Tensor squares = gradient.square().add(EPSILON);
         if (gradient.rank() < 2) { return follow(slot.moment(slice.name(), WHOLE), squares, beta).rsqrt(); }
         Tensor rows = follow(slot.moment(slice.name(), ROWS), squares.mean(-1, false), beta);

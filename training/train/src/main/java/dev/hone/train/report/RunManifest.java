@@ -48,13 +48,13 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
      *
      * @throws java.io.UncheckedIOException if the file cannot be written
      */
-    public void write(Path path) { write(path, Optional.empty()); }
+    public void write(Path path) { write(path, Optional.empty(), Map.of()); }
 
-    /** Also stores the name of the method, which a program's run does not have in its command. */
-    @Internal
-    public void write(Path path, Optional<String> method) { write(path, method, Map.of()); }
-
-    /** @param seconds of a {@link TimeAccount}; empty while the run has not ended */
+    /**
+     * Also stores the name of the method, which a program's run does not have in its command.
+     *
+     * @param seconds of a {@link TimeAccount}; empty while the run has not ended
+     */
     @Internal
     public void write(Path path, Optional<String> method, Map<String, Double> seconds) {
         AtomicFiles.replace(path, json(method, seconds).getBytes(StandardCharsets.UTF_8));

@@ -18,20 +18,13 @@ import tools.jackson.databind.JsonNode;
  * @param phases share of the time that each phase of a step took, 0 to 1
  * @param results final metrics
  */
-public record RunReport(RunHistory history, RunManifest manifest, List<String> warnings, List<BeforeAfter> samples,
+public record RunReport(RunHistory history, RunManifest manifest, List<String> warnings,
         Path rollouts, Map<String, Double> phases, Map<String, Double> results) {
     /**
      * @param headline the changes in one sentence
      * @param subtitle model and data
+     * @param tables of the method, by heading
      */
-    public ReportPage page(String title, String headline, String subtitle) {
-        List<RunVerdict.Answer> answers = samples.stream()
-                .map(each -> new RunVerdict.Answer(each.prompt(), "", each.before(), each.after())).toList();
-        return page(title, headline, subtitle, Verdict.unchecked("").with(answers, Optional.empty()), WorseAnswers.NONE,
-                Map.of());
-    }
-
-    /** @param tables of the method, by heading */
     public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());

@@ -118,8 +118,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         }
         List<BeforeAfter> samples = verdict.answers().stream()
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
-        RunReport report = new RunReport(history, run.manifest(), warnings, samples, folder.rollouts(),
-                trained.phases(),
+        RunReport report = new RunReport(history, run.manifest(), warnings, folder.rollouts(), trained.phases(),
                 results);
         String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
         boolean checked = trained.saves() && settings.run().hasVerdict();

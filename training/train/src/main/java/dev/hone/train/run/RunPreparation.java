@@ -176,7 +176,7 @@ final class RunPreparation<M extends Model> {
         if (!host.isFirst()) { return; }
         RunFolder folder = host.folder();
         if (settings.run().overwrite()) { folder.clear(); }
-        manifest.write(folder.manifest(), host.method());
+        manifest.write(folder.manifest(), host.method(), Map.of());
         Verdict.removeOfBaseline(folder.root());
         RunFiles.remove(folder.worseAnswers());
         RunFiles.remove(folder.heldOut());

@@ -58,13 +58,8 @@ public final class TrainingJob<M extends Model> {
             evaluators = List.copyOf(evaluators);
         }
 
-        public RunContext(List<String> command, PrintStream out, BooleanSupplier stop, Collective ranks,
-                Map<String, String> origins, List<RunListener> listeners, List<Evaluator> evaluators) {
-            this(command, out, stop, ranks, origins, listeners, evaluators, Optional.empty());
-        }
-
         public RunContext(List<String> command, PrintStream out, BooleanSupplier stop, Collective ranks) {
-            this(command, out, stop, ranks, Map.of(), List.of(), List.of());
+            this(command, out, stop, ranks, Map.of(), List.of(), List.of(), Optional.empty());
         }
 
         /** Creates the environment for a single rank. */

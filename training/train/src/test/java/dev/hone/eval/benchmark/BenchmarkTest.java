@@ -89,7 +89,7 @@ class BenchmarkTest {
             String context = (request.has("context") ? request : sample).get("context").stringValue();
             assertThat(context).startsWith(description).endsWith(from == 0 ? question.context(i) : "");
             assertThat(" " + question.choice(i)).isEqualTo(request.get("continuation").stringValue());
-            found.add(new Found(request.get("log_likelihood").doubleValue(), request.get("greedy").booleanValue(), 1));
+            found.add(new Found(request.get("log_likelihood").doubleValue(), request.get("greedy").booleanValue()));
         }
         return found;
     }
@@ -249,7 +249,7 @@ class BenchmarkTest {
 
     @Test
     void theLongestChoiceIsNotPunished() {
-        List<Found> found = List.of(new Found(-10, false, 5), new Found(-4, false, 1), new Found(-4, false, 1));
+        List<Found> found = List.of(new Found(-10, false), new Found(-4, false), new Found(-4, false));
         assertThat(ChoiceScores.best(found, choice -> 1)).isEqualTo(1);
         assertThat(ChoiceScores.best(found, choice -> choice == 0 ? 20 : 4)).isZero();
         assertThat(Score.of(true).total()).isEqualTo(1);

@@ -206,12 +206,6 @@ class StatisticsGoldenTest {
         LengthControlled minimal = LengthControlled.of(preferences, model, baseline);
         near(100 * minimal.winRate(), expected.get("minimal").get("winrate"));
         for (int i = 0; i < 2; i++) { near(minimal.weights().get(i), expected.get("minimal").get("weights").get(i)); }
-        LengthControlled hard = LengthControlled.of(preferences, model, baseline,
-                Optional.of(numbers(given.get("difficulty"))));
-        near(100 * hard.winRate(), expected.get("with_difficulty").get("winrate"));
-        for (int i = 0; i < 3; i++) {
-            near(hard.weights().get(i), expected.get("with_difficulty").get("weights").get(i));
-        }
     }
 
     /** Runs the other tests, which read the values. */
@@ -238,6 +232,7 @@ class StatisticsGoldenTest {
                 "read by PairJudgeTest", "\\.elo\\..*", "the order of games must not matter",
                 "\\.bootstrap\\.median\\..*", "only intervals are reported",
                 "\\.length_controlled\\.raw\\..*", "counts behind the raw win rate",
+                ".*\\.(with_)?difficulty.*", "the difficulty of questions is not used",
                 "\\.length_controlled\\.results\\..*", "with a cross-validated penalty, only to look at"));
     }
 

@@ -31,7 +31,8 @@ class PublishedRatesTest {
             Objectives.Entry entry = Objectives.find(method).orElseThrow();
             for (String mode : modes.split(" ")) {
                 tasks(supervision).forEach(task -> models().forEach(model -> {
-                    Object rate = SettingRules.choose(entry, task, model, Map.of("train_mode", mode), true).settings()
+                    Object rate = SettingRules
+                            .choose(entry, task, model, Map.of("train_mode", mode), true, Optional.empty()).settings()
                             .get("learning_rate");
                     assertThat((Double) rate).as("%s %s %s %s", method, mode, task, model)
                             .isBetween(published.getMin() / 2, published.getMax() * 2);

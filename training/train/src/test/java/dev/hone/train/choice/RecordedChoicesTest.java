@@ -85,7 +85,8 @@ class RecordedChoicesTest {
             Objectives.Entry method = Objectives.find(each.method()).orElseThrow();
             MODELS.forEach((name, model) -> {
                 Function<Map<String, Object>, Map<String, Object>> others = given -> {
-                    Map<String, Object> chosen = SettingRules.choose(method, each.task(), model, given, true)
+                    Map<String, Object> chosen = SettingRules
+                            .choose(method, each.task(), model, given, true, Optional.empty())
                             .settings();
                     chosen.remove("learning_rate");
                     return chosen;
@@ -114,7 +115,7 @@ class RecordedChoicesTest {
                 Objectives.Entry method = Objectives.find(each.method()).orElseThrow();
                 MODELS.forEach((name, model) -> {
                     List<SettingRules.Chosen> all = GIVEN.stream().map(given -> SettingRules.choose(method, each.task(),
-                            model, given, !given.containsKey("verdict"))).toList();
+                            model, given, !given.containsKey("verdict"), Optional.empty())).toList();
                     lines.add("%s %s %d %s %s %08x".formatted(each.method(), each.name(), rows, name,
                             all.getFirst().settings(), all.toString().hashCode()));
                 });

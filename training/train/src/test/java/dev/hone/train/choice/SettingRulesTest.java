@@ -70,7 +70,7 @@ class SettingRulesTest {
                 List.of(),
                 OptionalDouble.empty());
         return SettingRules.choose(Objectives.find("reward").orElseThrow(),
-                task(Supervision.PAIRS, 500, AnswerForm.LONG), model, given, true).settings();
+                task(Supervision.PAIRS, 500, AnswerForm.LONG), model, given, true, Optional.empty()).settings();
     }
 
     @Test
@@ -133,7 +133,9 @@ class SettingRulesTest {
 
         assertThat(SettingRules.choose(task, SMALL, Map.of(), true).settings()).containsEntry("imitation_share", "auto")
                 .doesNotContainKey("spoiled_pairs");
-        assertThat(SettingRules.choose(Objectives.find("reward").orElseThrow(), task, SMALL, Map.of(), true).settings())
+        assertThat(SettingRules
+                .choose(Objectives.find("reward").orElseThrow(), task, SMALL, Map.of(), true, Optional.empty())
+                .settings())
                 .containsEntry("spoiled_pairs", 0.5).doesNotContainKey("similar_prompt_pairs")
                 .containsEntry("learning_rate", 7.5e-4)
                 .doesNotContainKey("imitation_share");

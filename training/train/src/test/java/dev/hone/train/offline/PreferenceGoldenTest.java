@@ -10,7 +10,9 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.PreferenceObjective;
 import dev.hone.objective.ScoreInputs.ScorePairInputs;
 import dev.hone.objective.UnpairedObjective;
@@ -90,8 +92,8 @@ class PreferenceGoldenTest {
             JsonNode options = Golden.json(run.resolve("golden.json")).get("options");
             @SuppressWarnings("unchecked")
             var objective = (dev.hone.objective.Objective<ScorePairInputs>) objective("reward", options);
-            try (RewardModel model = RewardModel.start(Golden.path("runs", "init_reward"), HeadOptions.reward(1),
-                    DType.FLOAT32, TestDevice.HERE);
+            try (RewardModel model = new ScorerLoader(Golden.path("runs", "init_reward"), DType.FLOAT32,
+                    TestDevice.HERE, Quantisation.NONE).start(HeadOptions.reward(1), Optional.empty());
                     Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
                 ScoreKind<ScorePairInputs> kind = ScoreKind.of(objective);
                 replay(run, model,

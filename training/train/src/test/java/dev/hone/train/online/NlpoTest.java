@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.model.head.ScorerLoader;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.advantage.ValueBins;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
@@ -11,7 +13,6 @@ import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
 import dev.hone.model.head.HeadOptions;
-import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.policy.Ppo;
 import dev.hone.tensor.DType;
@@ -55,7 +56,8 @@ class NlpoTest {
     private static ActorCritic model() {
         Decoder policy = Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU);
         return new ActorCritic(policy, List.of(Critic.separate("critic",
-                RewardModel.start(RecipeRuns.POLICY, HeadOptions.reward(5), DType.FLOAT32, Device.CPU))));
+                new ScorerLoader(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                        .start(HeadOptions.reward(5), Optional.empty()))));
     }
 
     /**

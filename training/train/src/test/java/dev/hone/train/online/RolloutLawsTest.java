@@ -14,8 +14,9 @@ import dev.hone.model.head.Critic;
 import dev.hone.model.head.DistinctTargets;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.PrefixSharing;
-import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.KlEstimator;
 import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
@@ -94,8 +95,9 @@ class RolloutLawsTest {
             case SHARED, SHARED_LAYERS, SHARED_BINS -> List.of(Critic.shared("critic", policy, kind.bins().outputs(),
                     kind == Kind.SHARED_LAYERS ? 1 : 0, 5));
             case SEPARATE, SEPARATE_BINS ->
-                List.of(Critic.separate("critic", RewardModel.start(Golden.path("runs", "init"),
-                        HeadOptions.reward(5).withLabels(kind.bins().outputs()), DType.FLOAT32, Device.CPU)));
+                List.of(Critic.separate("critic",
+                        new ScorerLoader(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                                .start(HeadOptions.reward(5).withLabels(kind.bins().outputs()), Optional.empty())));
         });
     }
 

@@ -68,9 +68,11 @@ class OptimizerGoldenTest {
                     options.number("eps", 1e-8), options.number("weight_decay", 0));
             case "Adagrad" -> new UpdateRule.Adagrad(options.number("eps", 1e-10),
                     options.number("weight_decay", 0));
-            case "Adafactor" -> new Adafactor(options.number("clip_threshold", 1), options.number("decay_rate", -0.8),
-                    options.number("weight_decay", 0), options.flag("scale_parameter"), options.flag("relative_step"),
-                    options.flag("warmup_init"));
+            case "Adafactor" -> {
+                assertThat(Stream.of("scale_parameter", "relative_step", "warmup_init").map(options::flag))
+                        .containsOnly(false);
+                yield new Adafactor(options.number("weight_decay", 0));
+            }
             default -> throw new AssertionError("no optimizer for " + kind);
         };
         options.requireAllRead();

@@ -178,7 +178,7 @@ class OptimizerTest {
             q = parameter("q.weight", normal(1, 6, 5).narrow(0, 0, 4).copy());
             k = parameter("k.weight", normal(1, 6, 5).narrow(0, 4, 2).copy());
         }
-        Adafactor rule = new Adafactor(1, -0.8, 0.1, true, true, true);
+        Adafactor rule = new Adafactor(0.1);
         try (Scope scope = Scope.open();
                 Optimizer one = new Optimizer(fused, rule);
                 Optimizer two = new Optimizer(List.of(q, k), rule)) {

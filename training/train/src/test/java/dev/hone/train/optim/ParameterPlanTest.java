@@ -10,7 +10,9 @@ import dev.hone.config.ConfigReader;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.autograd.Parameter;
@@ -57,8 +59,8 @@ class ParameterPlanTest {
     @Test
     void lowerLayersStepLessAndHeadsHaveTheirOwnRate() {
         try (Decoder model = decoder("llama");
-                RewardModel reward = RewardModel.start(Golden.path("models", "llama"), HeadOptions.reward(1),
-                        DType.FLOAT32, Device.CPU)) {
+                RewardModel reward = new ScorerLoader(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU,
+                        Quantisation.NONE).start(HeadOptions.reward(1), Optional.empty())) {
             ParameterPlan plan = ParameterPlan.of(model, settings("--layerwise_lr_decay", "0.5"), 0);
             int layers = model.layers().size();
             assertThat(plan.rate(model.head().weight())).isEqualTo(1);

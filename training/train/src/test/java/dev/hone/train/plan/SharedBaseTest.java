@@ -11,7 +11,9 @@ import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.AdapterConfig;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -105,7 +107,8 @@ class SharedBaseTest {
         Path merged = train("sft", "sft", RecipeRuns.POLICY, mode + " --merge_adapter true");
         HeadOptions head = HeadOptions.reward(1);
         Path saved = folder.resolve("saved");
-        try (RewardModel whole = RewardModel.start(merged, head, DType.FLOAT32, Device.CPU);
+        try (RewardModel whole = new ScorerLoader(merged, DType.FLOAT32, Device.CPU, Quantisation.NONE).start(head,
+                Optional.empty());
                 RewardModel adapted = ModelOpening.of(job("reward", merged.resolveSibling("model-adapter"), mode))
                         .scorer(head, DType.FLOAT32, Device.CPU)) {
             assertThat(scores(adapted)).containsExactly(scores(whole), within(1e-4f));

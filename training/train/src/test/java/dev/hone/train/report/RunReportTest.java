@@ -49,8 +49,8 @@ class RunReportTest {
     }
 
     private static String html(RunHistory history) {
-        return new RunReport(history, manifest(Map.of(), ""), List.of(), List.of(), Path.of("none"), Map.of(),
-                Map.of()).page("x", "The loss fell", "").html();
+        return html(new RunReport(history, manifest(Map.of(), ""), List.of(), Path.of("none"), Map.of(),
+                Map.of()), "x", "The loss fell", "");
     }
 
     private static List<String> texts(Document page, String tag) {
@@ -63,9 +63,10 @@ class RunReportTest {
         settings.put("learning_rate", 2e-5);
         settings.put("model", Map.of("path", "m/qwen2"));
         settings.put("api_key", "hunter2");
-        String html = new RunReport(history(40), manifest(settings, "2.10.0"), List.of("14 rows were cut"),
-                List.of(new BeforeAfter("2+2?", "the the", "4")), folder.resolve("none"), Map.of(),
-                Map.of("train_loss", 1.2345678)).page("SFT of a model", "The loss fell", "models/base").html();
+        String html = html(new RunReport(history(40), manifest(settings, "2.10.0"), List.of("14 rows were cut"),
+                folder.resolve("none"), Map.of(),
+                Map.of("train_loss", 1.2345678)), "SFT of a model", "The loss fell", "models/base",
+                new RunVerdict.Answer("2+2?", "", "the the", "4"));
         Document page = Markup.parse(html);
         assertThat(texts(page, "h1")).containsExactly("The loss fell");
         assertThat(texts(page, "h2")).containsExactly("Warnings", "Before and after", "Training curves");
@@ -94,7 +95,7 @@ class RunReportTest {
         WorseAnswers worse = new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", EVIL)),
                 List.of(new RunVerdict.Answer("2+2?", "4", "4", "Three.")));
         worse.write(folder);
-        String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), folder.resolve("none"),
+        String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), folder.resolve("none"),
                 Map.of(), Map.of())
                 .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder),
                         Map.of())
@@ -146,9 +147,9 @@ class RunReportTest {
     void whateverStandsInTheDataIsTextOnly() {
         RunHistory history = new RunHistory();
         history.add(new MetricRow(1, 1, Map.of(EVIL, 1.0, "eval_" + EVIL, 2.0, EVIL + "/chosen", 3.0)));
-        String html = new RunReport(history, manifest(Map.of(EVIL, Map.of("a", EVIL)), EVIL), List.of(EVIL),
-                List.of(new BeforeAfter(EVIL, EVIL, "")), folder.resolve("none"), Map.of(EVIL, 1.0), Map.of(EVIL, 1.0))
-                .page(EVIL, EVIL, EVIL).html();
+        String html = html(new RunReport(history, manifest(Map.of(EVIL, Map.of("a", EVIL)), EVIL), List.of(EVIL),
+                folder.resolve("none"), Map.of(EVIL, 1.0), Map.of(EVIL, 1.0)), EVIL, EVIL, EVIL,
+                new RunVerdict.Answer(EVIL, "", EVIL, ""));
         Document page = Markup.parse(html);
         assertThat(Markup.elements(page, "script")).hasSize(1);
         assertThat(Markup.elements(page, "img")).isEmpty();
@@ -177,8 +178,8 @@ class RunReportTest {
         shares.put("rollout", 0.52);
         shares.put("reward", 0.0);
         shares.put("optimisation", 0.48);
-        String html = new RunReport(history(40), manifest(Map.of(), ""), List.of(), List.of(), file, shares, Map.of())
-                .page("x", "The loss fell", "").html();
+        String html = html(new RunReport(history(40), manifest(Map.of(), ""), List.of(), file, shares, Map.of()), "x",
+                "The loss fell", "");
         Document page = Markup.parse(html);
         assertThat(texts(page, "summary")).contains("Completions and their rewards", "Time per phase");
         assertThat(html).containsOnlyOnce("<script").doesNotContain("<b>");
@@ -198,8 +199,8 @@ class RunReportTest {
                         {"role": "tool", "name": "weather", "content": "<script>21</script>"}, \
                         {"role": "assistant", "content": "21", "text": "21<|im_end|>"}]}
                         """);
-        String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), file, Map.of(), Map.of())
-                .page("x", "The reward rose", "").html();
+        String html = html(new RunReport(history(4), manifest(Map.of(), ""), List.of(), file, Map.of(), Map.of()), "x",
+                "The reward rose", "");
         Document page = Markup.parse(html);
         assertThat(texts(page, "h4")).startsWith("assistant · trained", "tool weather", "assistant · trained");
         assertThat(texts(page, "pre")).contains("I look.\nweather {\"city\":\"<i>Rome\"}", "<script>21</script>",
@@ -257,5 +258,11 @@ class RunReportTest {
         Document page = Markup.parse(html(RunHistory.read(metrics)));
         assertThat(texts(page, "h2")).containsExactly("Warnings");
         assertThat(texts(page, "li").getFirst()).startsWith("Unreadable lines in the metrics file").endsWith(": 1");
+    }
+
+    private static String html(RunReport report, String title, String headline, String subtitle,
+            RunVerdict.Answer... answers) {
+        Verdict verdict = Verdict.unchecked("").with(List.of(answers), Optional.empty());
+        return report.page(title, headline, subtitle, verdict, WorseAnswers.NONE, Map.of()).html();
     }
 }

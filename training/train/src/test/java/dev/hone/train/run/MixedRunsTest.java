@@ -20,7 +20,6 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
 import dev.hone.train.loop.RecipeRuns;
-import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,7 +165,7 @@ class MixedRunsTest {
     /** A fixture with the tokenizer of the policy, and as many rows in its tables as that needs. */
     private Path withTokenizer(Path weights) {
         Path model = folder.resolve("base");
-        NewModel.resize(weights, HubConfig.read(RecipeRuns.POLICY).count("vocab_size"), model, FLOAT32);
+        NewModel.resize(weights, HubConfig.read(RecipeRuns.POLICY).count("vocab_size"), Map.of(), model, FLOAT32);
         HubFolder.copyCompanions(RecipeRuns.POLICY, model);
         return model;
     }
@@ -193,7 +192,7 @@ class MixedRunsTest {
         Path given = Golden.path("mixed_models", "gpt_oss").resolve("mxfp4");
         Path model = folder.resolve("quantised");
         int rows = HubConfig.read(RecipeRuns.POLICY).count("vocab_size");
-        NewModel.resize(given, rows, folder.resolve("grown"), FLOAT32);
+        NewModel.resize(given, rows, Map.of(), folder.resolve("grown"), FLOAT32);
         HubFolder.copyCompanions(RecipeRuns.POLICY, model);
         HubFolder.write(model.resolve("config.json"), HubConfig.read(given).json().put("vocab_size", rows));
         try (SafetensorsFile codes = SafetensorsFile.ofModel(given);

@@ -8,7 +8,9 @@ import dev.hone.config.ConfigException;
 import dev.hone.model.ModelException;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.tensor.DType;
@@ -207,7 +209,8 @@ class OnlineMistakesTest {
     private Path scorer(String name, int seed) {
         Path start = RecipeRuns.in(folder).withTokenizer(RecipeRuns.POLICY);
         Path place = folder.resolve(name);
-        try (RewardModel model = RewardModel.start(start, HeadOptions.reward(seed), DType.FLOAT32, Device.CPU)) {
+        try (RewardModel model = new ScorerLoader(start, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(seed), Optional.empty())) {
             ModelFolder.save(model, place, ModelFolder.Format.of(DType.FLOAT32));
             for (String file : List.of("tokenizer.json", "tokenizer_config.json")) {
                 java.nio.file.Files.copy(start.resolve(file), place.resolve(file));

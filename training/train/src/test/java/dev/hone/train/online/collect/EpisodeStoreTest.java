@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EpisodeStoreTest {
-    private static final List<Task> TASKS = List.of(new Task(3, List.of(), List.of(), new int[]{1, 2}, Map.of()));
+    private static final List<Task> TASKS = List
+            .of(new Task(3, List.of(), List.of(), new int[]{1, 2}, Map.of(), Map.of()));
     private static final Attempt PLAYED = new Attempt(List.of(new Rollout(3, 1, new int[]{1, 2}, new int[]{5, 6, 7},
             new float[]{-1, -2}, new float[]{-3, -4}, List.of(), StopReason.LENGTH, Optional.of("words"),
             new int[]{1, 2}, new int[]{8, 9})), Optional.of(Score.of(0.5)), "[]", Map.of("episodes/turns", 2.0));
@@ -27,7 +28,8 @@ class EpisodeStoreTest {
         store.write(4, 0, TASKS, List.of(PLAYED));
         assertThat(store.read(4, 0, TASKS)).singleElement().usingRecursiveComparison().isEqualTo(PLAYED);
         assertThat(store.read(4, 1, TASKS)).isEmpty();
-        assertThat(store.read(4, 0, List.of(new Task(3, List.of(), List.of(), new int[]{1, 3}, Map.of())))).isEmpty();
+        assertThat(store.read(4, 0, List.of(new Task(3, List.of(), List.of(), new int[]{1, 3}, Map.of(), Map.of()))))
+                .isEmpty();
     }
 
     @Test
