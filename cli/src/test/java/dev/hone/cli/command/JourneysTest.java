@@ -220,7 +220,7 @@ class JourneysTest {
         boolean observes = !journey.scores() && more.length == 0;
         NamedReward arbitrary = NamedReward.of("arbitrary", input -> Score.of(Math.sin(input.completion().hashCode())));
         Recipes.job(Methods.settings(journey.method(), words), observes ? context.with(observer) : context,
-                journey.isOnline() ? List.of(arbitrary) : List.of()).run();
+                journey.isOnline() ? List.of(arbitrary) : List.of(), List.of()).run();
         if (observes) {
             expected = measured.getLast();
             assertThat(difference(measured.getFirst().values, expected.values)).as("the change in training")

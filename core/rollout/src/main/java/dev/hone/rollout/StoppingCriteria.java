@@ -25,10 +25,6 @@ public record StoppingCriteria(Set<Integer> tokens, List<String> strings, Option
     /** For plain text: stop strings count everywhere. */
     public StoppingCriteria(Set<Integer> tokens, List<String> strings) { this(tokens, strings, Optional.empty()); }
 
-    public static StoppingCriteria at(int... tokens) {
-        return new StoppingCriteria(Arrays.stream(tokens).boxed().collect(Collectors.toSet()), List.of());
-    }
-
     public static StoppingCriteria at(Collection<Integer> tokens) {
         return new StoppingCriteria(Set.copyOf(tokens), List.of());
     }

@@ -29,10 +29,10 @@ class GenerationRunTest {
     static void free() { model.close(); }
 
     static Stream<GenerationConfig> generations() {
-        GenerationConfig plain = new GenerationConfig(90, 3, Sampling.of(0.9, 42), StoppingCriteria.at(1, 2));
+        GenerationConfig plain = new GenerationConfig(90, 3, Sampling.of(0.9, 42), StoppingCriteria.at(Set.of(1, 2)));
         GenerationConfig filtered = new GenerationConfig(70, 3,
                 Sampling.of(1.1, 7).withTopP(0.9).withRepetitionPenalty(1.2),
-                StoppingCriteria.at(1, 2)).with(AllowedTokens.WHOLE.withMinNewTokens(20).keeping());
+                StoppingCriteria.at(Set.of(1, 2))).with(AllowedTokens.WHOLE.withMinNewTokens(20).keeping());
         return Stream.of(plain, filtered);
     }
 
@@ -65,7 +65,7 @@ class GenerationRunTest {
         Sampling sampling = Sampling.of(0.9, 42);
         for (Sampling each : List.of(Sampling.GREEDY, sampling, sampling.withTopK(8), sampling.withTopP(0.8),
                 sampling.withMinP(0.1))) {
-            GenerationConfig generation = new GenerationConfig(60, 5, each, StoppingCriteria.at(1, 2))
+            GenerationConfig generation = new GenerationConfig(60, 5, each, StoppingCriteria.at(Set.of(1, 2)))
                     .with(AllowedTokens.WHOLE.withMinNewTokens(10));
             for (int slots : new int[]{3, 64}) { // fewer than a prompt has samples, and enough for all
                 EngineLimits limits = new EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE);

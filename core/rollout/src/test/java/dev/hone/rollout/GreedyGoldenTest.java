@@ -65,7 +65,7 @@ class GreedyGoldenTest {
             int end = Golden.json(folder.resolve("golden.json")).get("greedy_eos_token").asInt();
             int[][] expected = matrix(golden, "greedy_eos.left.new_tokens");
             int longest = matrix(golden, "greedy.left.new_tokens")[0].length;
-            List<Rollout> rollouts = generate(folder, prompts(golden), longest, StoppingCriteria.at(end), 64);
+            List<Rollout> rollouts = generate(folder, prompts(golden), longest, StoppingCriteria.at(Set.of(end)), 64);
             for (int row = 0; row < expected.length; row++) {
                 int[] ids = rollouts.get(row).completionIds();
                 boolean ended = Arrays.stream(expected[row]).anyMatch(id -> id == end);

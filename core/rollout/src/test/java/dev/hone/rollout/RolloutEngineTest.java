@@ -51,7 +51,7 @@ class RolloutEngineTest {
     @Test
     void everyNumberOfSlotsGivesWhatEachPromptGivesAlone() {
         List<PromptTokens> prompts = prompts(6);
-        GenerationConfig generation = new GenerationConfig(25, 3, SAMPLING, StoppingCriteria.at(1, 2));
+        GenerationConfig generation = new GenerationConfig(25, 3, SAMPLING, StoppingCriteria.at(Set.of(1, 2)));
         List<Rollout> alone = prompts.stream()
                 .flatMap(prompt -> engine(1).generate(List.of(prompt), generation).stream()).toList();
         for (int slots : new int[]{2, 5, 64}) {
@@ -124,7 +124,8 @@ class RolloutEngineTest {
                 .getFirst();
         int end = whole.completionIds()[9];
         int first = LETTERS.text(whole.completionIds()).indexOf('a' + end);
-        Rollout cut = engine.generate(prompts(1), new GenerationConfig(20, 1, SAMPLING, StoppingCriteria.at(end)))
+        Rollout cut = engine
+                .generate(prompts(1), new GenerationConfig(20, 1, SAMPLING, StoppingCriteria.at(Set.of(end))))
                 .getFirst();
         assertThat(cut.stop()).isEqualTo(StopReason.END_TOKEN);
         assertThat(cut.completionIds()).hasSize(first + 1).endsWith(end);
@@ -162,7 +163,7 @@ class RolloutEngineTest {
         Map<String, List<Integer>> heard = new HashMap<>();
         List<Rollout> ended = new ArrayList<>();
         List<Rollout> rollouts = engine(3).generate(prompts(4),
-                new GenerationConfig(15, 2, SAMPLING, StoppingCriteria.at(4)),
+                new GenerationConfig(15, 2, SAMPLING, StoppingCriteria.at(Set.of(4))),
                 new GenerationListener() {
                     @Override
                     public void onToken(int prompt, int sample, int token) {

@@ -9,7 +9,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.sampling.AllowedTokens;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.SpeculativeDecoding;
 import dev.hone.tensor.DType;
@@ -126,7 +125,7 @@ class SpeculationTest {
     void greedyTextStaysTheSameAcrossTilesOfTheCacheWithPenaltyAndEndTokens() {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
             GenerationConfig plain = new GenerationConfig(90, 1, Sampling.GREEDY.withRepetitionPenalty(1.3),
-                    StoppingCriteria.at(2)).with(AllowedTokens.WHOLE.withMinNewTokens(70));
+                    StoppingCriteria.at(Set.of(2))).with(AllowedTokens.WHOLE.withMinNewTokens(70));
             List<PromptTokens> prompts = SmallModel.prompts(3);
             assertThat(texts(drafting(policy, 1, new SpeculativeDecoding(policy, draft, 5)).generate(prompts, plain)))
                     .isEqualTo(texts(SmallModel.engine(policy, 1).generate(prompts, plain)));
@@ -138,7 +137,7 @@ class SpeculationTest {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
             GenerationConfig plain = new GenerationConfig(20, 2,
                     Sampling.of(1, 5).withTopP(0.9).withRepetitionPenalty(1.2),
-                    StoppingCriteria.at(2));
+                    StoppingCriteria.at(Set.of(2)));
             List<PromptTokens> prompts = SmallModel.prompts(3);
             List<String> together = texts(
                     drafting(policy, 8, new SpeculativeDecoding(policy, draft, 3)).generate(prompts, plain));

@@ -41,7 +41,7 @@ class SubmittedRequestsTest {
     }
 
     private static GenerationConfig config(int tokens, long seed) {
-        return new GenerationConfig(tokens, 1, Sampling.of(0.9, seed), StoppingCriteria.at(1));
+        return new GenerationConfig(tokens, 1, Sampling.of(0.9, seed), StoppingCriteria.at(Set.of(1)));
     }
 
     private static RolloutEngine engine(int slots, int waiting) {

@@ -45,8 +45,10 @@ class SuppressedTokensTest {
                 assertThat(written(engine, SAMPLED.withSampling(Sampling.GREEDY))).doesNotContain(0, 1, 2, 5);
                 assertThat(written(engine, SAMPLED.with(AllowedTokens.WHOLE.withConstraint(_ -> TokenSet.of(2, 3)))))
                         .containsOnly(3);
-                assertThat(written(engine, new GenerationConfig(12, 1, SAMPLED.sampling(), StoppingCriteria.at(3))
-                        .with(AllowedTokens.WHOLE.withMinNewTokens(12)))).containsOnly(4);
+                assertThat(
+                        written(engine, new GenerationConfig(12, 1, SAMPLED.sampling(), StoppingCriteria.at(Set.of(3)))
+                                .with(AllowedTokens.WHOLE.withMinNewTokens(12))))
+                        .containsOnly(4);
             }
         }
     }

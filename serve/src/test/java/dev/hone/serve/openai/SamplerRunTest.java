@@ -100,7 +100,8 @@ class SamplerRunTest {
         words.addAll(List.of("--logging_steps", "1", "--samples", "0", "--tensorboard", "false"));
         RunContext context = new RunContext(words, new PrintStream(OutputStream.nullOutputStream()), () -> false,
                 ranks);
-        Recipes.job(Methods.settings(method, words), more.apply(context), List.of(NamedReward.of("even", EVEN))).run();
+        Recipes.job(Methods.settings(method, words), more.apply(context), List.of(NamedReward.of("even", EVEN)),
+                List.of()).run();
     }
 
     private static UnaryOperator<RunContext> afterStep(long wanted, Runnable action) {

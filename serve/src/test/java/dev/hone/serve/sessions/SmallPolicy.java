@@ -43,7 +43,7 @@ record SmallPolicy(Decoder model, Policy policy) implements AutoCloseable {
 
     /** Replies of at most 12 tokens at temperature 1, 200 tokens in an episode. */
     GenerationConfig generation(int samples) {
-        return new GenerationConfig(200, samples, Sampling.of(1, 7), StoppingCriteria.at(END));
+        return new GenerationConfig(200, samples, Sampling.of(1, 7), StoppingCriteria.at(Set.of(END)));
     }
 
     Task task(int index, String question) {

@@ -125,7 +125,7 @@ class RewardsTest {
     @Test
     void aRegularExpressionWithoutEndIsEnded() throws InterruptedException {
         AtomicReference<Thread> worker = new AtomicReference<>();
-        RegexMatch regex = new RegexMatch("(a+)+(b+)+\\1c", true, false);
+        RegexMatch regex = new RegexMatch("(a+)+(b+)+\\1c", true, false, "");
         RewardScores scores = score(new RewardLimits(Duration.ofSeconds(2), 2),
                 texts("a".repeat(60) + "b".repeat(60), "abac"),
                 NamedReward.of("regex", input -> {

@@ -131,7 +131,7 @@ class PlantedRunsTest {
         return Recipes.job(settings,
                 new TrainingJob.RunContext(List.of(), new PrintStream(log, true, StandardCharsets.UTF_8), () -> false,
                         ranks),
-                Stream.of(rewards).map(each -> NamedReward.of("planted", each)).toList()).run();
+                Stream.of(rewards).map(each -> NamedReward.of("planted", each)).toList(), List.of()).run();
     }
 
     private static void expect(RunSummary run, Outcome outcome, String... findings) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.model.GgufFolder;
+import dev.hone.model.GgufGeneration;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
@@ -72,7 +73,8 @@ class PackedModelTest {
     void aGgufFileDecodesInPlaceWithItsEmbedding(boolean nf4) {
         Quantisation quantisation = nf4 ? Quantisation.NF4 : Quantisation.STORED;
         Path file = folder.resolve("model.gguf");
-        GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0, List.of(), true, (_, _) -> {});
+        GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0,
+                GgufGeneration.read(Golden.path("runs", "init")).tokenIds("eos_token_id"), true, (_, _) -> {});
         Path opened = GgufFolder.of(file);
         requireDecodingInPlace(opened, quantisation);
         try (Decoder model = Decoder.load(opened, DType.BFLOAT16, Device.CPU, quantisation)) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** What the record of a completion says beside the model's full forward: log-probs, supports, minima, constraints. */
 @Tag("slow")
 class AllowedTokensTest {
-    private static final StoppingCriteria ENDS = StoppingCriteria.at(1, 2, 3);
+    private static final StoppingCriteria ENDS = StoppingCriteria.at(Set.of(1, 2, 3));
 
     private static Decoder model;
 

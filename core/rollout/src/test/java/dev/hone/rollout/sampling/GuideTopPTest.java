@@ -77,7 +77,7 @@ class GuideTopPTest {
     /** A mask that thinks of nothing but an end does not cut a completion short. */
     @Test
     void noCompletionEndsBeforeItsMinimum() {
-        StoppingCriteria stop = StoppingCriteria.at(1, 2, 3);
+        StoppingCriteria stop = StoppingCriteria.at(Set.of(1, 2, 3));
         GuideTopP mask = new GuideTopP(model, 0.05, 1, TokenSet.of(1, 2, 3), 6);
         List<Rollout> all = SmallModel.engine(model, 5).generate(SmallModel.prompts(20), new GenerationConfig(30, 4,
                 Sampling.of(1, 8), stop).with(AllowedTokens.WHOLE.withMinNewTokens(6).withConstraint(mask).keeping()));

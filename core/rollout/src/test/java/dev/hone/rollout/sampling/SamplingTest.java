@@ -25,7 +25,7 @@ class SamplingTest {
                 bad(() -> new GenerationConfig(0, 1, plain, StoppingCriteria.NEVER),
                         "max_new_tokens is 0, expected at least 1"),
                 bad(() -> new GenerationConfig(1, 0, plain, StoppingCriteria.NEVER), "samples_per_prompt is 0"),
-                bad(() -> StoppingCriteria.at(-2), "stop token is -2"),
+                bad(() -> StoppingCriteria.at(Set.of(-2)), "stop token is -2"),
                 bad(() -> new StoppingCriteria(Set.of(), List.of("")), "stop string is empty"),
                 bad(() -> new EngineLimits(0, 1, 1), "slots is 0")).forEach(
                         entry -> assertThatThrownBy(entry.getKey()).isInstanceOf(IllegalArgumentException.class)

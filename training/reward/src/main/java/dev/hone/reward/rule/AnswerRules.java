@@ -137,11 +137,6 @@ public final class AnswerRules {
                     .done();
         }
 
-        /** With one expression for all rows. */
-        public RegexMatch(String pattern, boolean whole, boolean ignoreCase) {
-            this(pattern, whole, ignoreCase, "");
-        }
-
         private static String mistake(String pattern) {
             try {
                 Pattern.compile(pattern);

@@ -49,7 +49,7 @@ class RewardRulesTest {
     @Test
     void quotesAndLists() {
         assertThat(parse("regex(pattern=\"a,[(]b|'c\")").getFirst().settings())
-                .isEqualTo(new RegexMatch("a,[(]b|'c", false, false));
+                .isEqualTo(new RegexMatch("a,[(]b|'c", false, false, ""));
         assertThat(parse("words(present=[a b, \"c\"], forbidden=don't)").getFirst().settings())
                 .isEqualTo(new WordList(List.of("a b", "c"), List.of("don't"), "", true));
     }

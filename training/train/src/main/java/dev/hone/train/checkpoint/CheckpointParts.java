@@ -9,7 +9,6 @@ import dev.hone.tensor.collective.Collective;
  * time; the first rank then moves the files into the checkpoint.
  */
 record CheckpointParts(Collective ranks) {
-    static final CheckpointParts NONE = new CheckpointParts(Collective.ALONE);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** Message from a rank to the first rank: the temporary folder and either the written file or the error. */

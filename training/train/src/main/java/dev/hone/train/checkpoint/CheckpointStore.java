@@ -81,19 +81,7 @@ public final class CheckpointStore implements AutoCloseable {
         return open(folder, keepLast, warnings, SafetensorsWriter::write, new CheckpointParts(ranks));
     }
 
-    /**
-     * Opens a folder for writing. Creates it if it is missing and removes incomplete files of killed processes.
-     *
-     * @param folder output folder of the run
-     * @param keepLast number of newest checkpoints to keep, at least 1; the best one is kept in addition
-     * @param warnings receives problems that do not stop a save, also from the background thread
-     * @throws CheckpointException if the folder is not writable
-     */
-    static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, TensorFiles tensorFiles) {
-        return open(folder, keepLast, warnings, tensorFiles, CheckpointParts.NONE);
-    }
-
-    private static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, TensorFiles tensorFiles,
+    static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, TensorFiles tensorFiles,
             CheckpointParts parts) {
         if (keepLast < 1) {
             throw new IllegalArgumentException("found keepLast " + keepLast + ", expected at least 1");

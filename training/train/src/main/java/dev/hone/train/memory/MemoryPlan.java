@@ -249,9 +249,6 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         return new MemoryPlan(tokens, Math.min(stepTokens, tokens), checkpointedLayers, fixedBytes, stepBytes);
     }
 
-    /** Estimated peak memory of a step. */
-    public long totalBytes() { return fixedBytes + stepBytes; }
-
     /** The plan in one line, for the log. */
     public String describe(int layers) {
         return String.format(Locale.ROOT,

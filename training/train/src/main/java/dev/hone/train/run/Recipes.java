@@ -57,22 +57,13 @@ public final class Recipes {
      * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public static TrainingJob<?> job(JobSettings settings, TrainingJob.RunContext context) {
-        return job(settings, context, List.of());
-    }
-
-    /**
-     * Creates a job with additional reward functions of your program.
-     *
-     * @param rewards functions to add to the rewards in the settings; must be empty for objectives on labelled data
-     * @throws CheckpointException if the output folder contains another run or is not writable
-     */
-    public static TrainingJob<?> job(JobSettings settings, TrainingJob.RunContext context, List<NamedReward> rewards) {
-        return job(settings, context, rewards, List.of());
+        return job(settings, context, List.of(), List.of());
     }
 
     /**
      * Creates a job with additional reward and cost functions of your program.
      *
+     * @param rewards functions to add to the rewards in the settings; must be empty for objectives on labelled data
      * @param costs functions to add to the costs in the settings; must be empty for methods without costs
      * @throws CheckpointException if the output folder contains another run or is not writable
      */

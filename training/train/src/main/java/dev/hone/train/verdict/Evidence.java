@@ -13,9 +13,4 @@ import module java.base;
 record Evidence(Measurement before, Measurement after, RowKind rows, Map<Alternative, Measurement> alternatives,
         boolean specialist, List<CheckResult> known, String reference) {
     static final String INITIAL = "initial model";
-
-    Evidence(Measurement before, Measurement after, RowKind rows, Map<Alternative, Measurement> alternatives,
-            boolean specialist, List<CheckResult> known) {
-        this(before, after, rows, alternatives, specialist, known, INITIAL);
-    }
 }

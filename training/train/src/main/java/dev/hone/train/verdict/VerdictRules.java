@@ -83,9 +83,7 @@ public final class VerdictRules {
     }
 
     /** The checks that need no settings. */
-    static Findings of(Evidence evidence) { return of(evidence, "questions"); }
-
-    private static Findings of(Evidence evidence, String rows) {
+    static Findings of(Evidence evidence, String rows) {
         return new VerdictRules(evidence, rows).all(Optional.empty(), Optional.empty(), List.of());
     }
 

@@ -123,7 +123,7 @@ class CheckpointStoreTest {
             } finally {
                 writing.decrementAndGet();
             }
-        })) {
+        }, new CheckpointParts(Collective.ALONE))) {
             Future<Path> first = CheckpointSamples.start(store, CheckpointSamples.state(1));
             assertThat(first.isDone()).isFalse();
             AtomicBoolean firstWasDone = new AtomicBoolean();
@@ -170,7 +170,7 @@ class CheckpointStoreTest {
                 throw new SafetensorsException("Found a disk with 0 bytes free, expected room. Free some space.");
             }
             return written;
-        });
+        }, new CheckpointParts(Collective.ALONE));
         CheckpointSamples.save(store, 1);
         full.set(true);
         assertThatThrownBy(() -> CheckpointSamples.save(store, 2)).isInstanceOf(CheckpointException.class)
@@ -188,7 +188,7 @@ class CheckpointStoreTest {
     void aFailureIsToldByTheNextCallWhicheverItIs() {
         CheckpointStore store = CheckpointStore.open(folder, 1, CheckpointSamples.NO_WARNING, (file, entries) -> {
             throw new OutOfMemoryError("no memory");
-        });
+        }, new CheckpointParts(Collective.ALONE));
         Future<Path> failed = CheckpointSamples.start(store, CheckpointSamples.state(1));
         assertThatThrownBy(failed::get).isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(CheckpointException.class);

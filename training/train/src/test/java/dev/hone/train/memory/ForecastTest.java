@@ -156,7 +156,8 @@ class ForecastTest {
     }
 
     private static void assertSame(Forecast forecast, MemoryPlan plan) {
-        assertThat(forecast.peak().total() - StepMemory.PROCESS).isCloseTo(plan.totalBytes(), within(1.0));
+        assertThat(forecast.peak().total() - StepMemory.PROCESS).isCloseTo(plan.fixedBytes() + plan.stepBytes(),
+                within(1.0));
     }
 
     @ParameterizedTest

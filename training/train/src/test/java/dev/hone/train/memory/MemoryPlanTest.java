@@ -54,7 +54,9 @@ class MemoryPlanTest {
     void recomputedLayersTakeLessAndEveryTokenTakesSome() {
         String[] on = {"--gradient_checkpointing", "on", "--microbatch_tokens", "2048"};
         String[] off = {"--gradient_checkpointing", "off", "--microbatch_tokens", "2048"};
-        assertThat(plan(64, on).totalBytes()).isLessThan(plan(64, off).totalBytes());
+        MemoryPlan less = plan(64, on);
+        MemoryPlan more = plan(64, off);
+        assertThat(less.fixedBytes() + less.stepBytes()).isLessThan(more.fixedBytes() + more.stepBytes());
         assertThat(plan(64, off).fixedBytes()).isEqualTo(policy.parameterCount() * (4 + 8));
         assertThat(plan(64, "--gradient_checkpointing", "off", "--microbatch_tokens", "4096").stepBytes())
                 .isGreaterThan(plan(64, off).stepBytes());

@@ -14,7 +14,6 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.RecipeRuns;
-import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.NormalisedRewards;
@@ -40,7 +39,8 @@ class NormalisedRewardsTest {
         Recipes.job(RecipeRuns.settings("grpo", words),
                 new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false),
                 List.of(NamedReward.of("even", OnlineRuns.EVEN),
-                        NamedReward.of("first", input -> Score.of(factor * input.completionIds()[0] / 100))))
+                        NamedReward.of("first", input -> Score.of(factor * input.completionIds()[0] / 100))),
+                List.of())
                 .run();
         return Files.readAllLines(folder.resolve("run/rollouts.jsonl")).stream()
                 .mapToDouble(line -> JsonText.MAPPER.readTree(line).get("advantage").asDouble()).toArray();

@@ -159,7 +159,7 @@ class AsynchronousRunTest {
             AtomicInteger steps = new AtomicInteger();
             return Recipes.job(RecipeRuns.settings(settings.getFirst(), words), new TrainingJob.RunContext(words,
                     new PrintStream(runs.told(), true), () -> steps.incrementAndGet() == stop, ranks),
-                    List.of(NamedReward.of("own", SOMETIMES))).run();
+                    List.of(NamedReward.of("own", SOMETIMES)), List.of()).run();
         });
     }
 

@@ -25,11 +25,12 @@ class EpisodeRanksTest {
         List<String> words = runs.words("on" + size, runs.prompts(), "--max_steps", "3", "--dtype", "fp64",
                 "--learning_rate", "1e-3", "--chat_template", "chatml", "--max_completion_length", "70",
                 "--stop_strings", "e", "--num_generations", "2", "--tensor_parallel_size", "" + parallel);
-        RankThreads.run(size, ranks -> Recipes.job(RecipeRuns.settings(command, words),
-                new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks)
-                        .with(new EpisodePlayer(EnvironmentFactory.of(EpisodeTrainingTest.Echo.class),
-                                EpisodeLimits.DEFAULT)),
-                List.of()).run());
+        RankThreads.run(size,
+                ranks -> Recipes.job(RecipeRuns.settings(command, words),
+                        new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks)
+                                .with(new EpisodePlayer(EnvironmentFactory.of(EpisodeTrainingTest.Echo.class),
+                                        EpisodeLimits.DEFAULT)),
+                        List.of(), List.of()).run());
     }
 
     @ParameterizedTest

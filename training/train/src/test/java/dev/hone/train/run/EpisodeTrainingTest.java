@@ -55,7 +55,7 @@ class EpisodeTrainingTest {
         return Recipes.job(RecipeRuns.settings(line.split(" ")[0], words),
                 new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), stop)
                         .with(new EpisodePlayer(environment, EpisodeLimits.DEFAULT)),
-                List.of(NamedReward.of("even", OnlineRuns.EVEN))).run();
+                List.of(NamedReward.of("even", OnlineRuns.EVEN)), List.of()).run();
     }
 
     private RunHistory history(String out) { return RunHistory.read(folder.resolve(out).resolve("metrics.jsonl")); }

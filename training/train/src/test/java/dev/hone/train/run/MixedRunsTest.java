@@ -148,9 +148,12 @@ class MixedRunsTest {
         List<String> words = runs.words("run", runs.prompts(), "--" + key, value);
         words.set(words.indexOf("--model") + 1, withTokenizer(Golden.path("mixed_models", "lfm2")).toString());
         assertThatThrownBy(() -> RankThreads.run(2, key.startsWith("context") ? 2 : 1,
-                ranks -> Recipes.job(RecipeRuns.settings("grpo", words),
-                        new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
-                        List.of(NamedReward.of("own", OnlineRuns.EVEN))).run()))
+                ranks -> Recipes
+                        .job(RecipeRuns.settings("grpo", words),
+                                new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false,
+                                        ranks),
+                                List.of(NamedReward.of("own", OnlineRuns.EVEN)), List.of())
+                        .run()))
                 .rootCause().hasMessageContaining(reason);
         assertThat(folder.resolve("run", "metrics.jsonl")).doesNotExist();
     }

@@ -40,7 +40,7 @@ class OnlineDefaultsTest {
     private RunSummary run(String out, String line, String... more) {
         return Recipes.job(settings(out, line, more),
                 new TrainingJob.RunContext(List.of(), new PrintStream(runs.told(), true), () -> false),
-                List.of(NamedReward.of("even", OnlineRuns.EVEN))).run();
+                List.of(NamedReward.of("even", OnlineRuns.EVEN)), List.of()).run();
     }
 
     private double[] metric(String out, String name) { return runs.history(out).curve(name).ys(); }

@@ -54,7 +54,7 @@ public record OnlineRuns(Path folder, ByteArrayOutputStream told) {
     public RunSummary run(String command, BooleanSupplier stop, RewardFunction reward, List<String> words) {
         return Recipes.job(RecipeRuns.settings(command, words),
                 new TrainingJob.RunContext(words, new PrintStream(told, true), stop),
-                List.of(NamedReward.of("own", reward))).run();
+                List.of(NamedReward.of("own", reward)), List.of()).run();
     }
 
     public RunHistory history(String out) { return RunHistory.read(folder.resolve(out).resolve("metrics.jsonl")); }

@@ -45,7 +45,8 @@ class OwnAnswersTest {
         words.addAll(List.of(line.split(" ")).subList(1, line.split(" ").length));
         words.addAll(List.of(more));
         return Recipes.job(RecipeRuns.settings(command, words), new TrainingJob.RunContext(words,
-                new PrintStream(new ByteArrayOutputStream()), stop), List.of(NamedReward.of("own", reward))).run();
+                new PrintStream(new ByteArrayOutputStream()), stop), List.of(NamedReward.of("own", reward)), List.of())
+                .run();
     }
 
     private Path prompts() {

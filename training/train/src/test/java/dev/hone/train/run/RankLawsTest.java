@@ -179,9 +179,10 @@ class RankLawsTest {
             if (command.equals("ppo-lag")) { words.addAll(List.of("--cost", "length(target=5)")); }
             if (command.equals("trpo")) { words.addAll(List.of("--cg_max_steps", "2")); }
             if (command.equals("sdpo")) { words.addAll(List.of("--success_reward_threshold", "0.5")); }
-            RankThreads.run(size, size == 4 ? 2 : 1, ranks -> Recipes.job(RecipeRuns.settings(command, words),
-                    new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
-                    List.of(NamedReward.of("own", OnlineRuns.EVEN))).run());
+            RankThreads.run(size, size == 4 ? 2 : 1,
+                    ranks -> Recipes.job(RecipeRuns.settings(command, words),
+                            new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
+                            List.of(NamedReward.of("own", OnlineRuns.EVEN)), List.of()).run());
         }
         requireSame("on1", "on" + most);
     }
@@ -271,9 +272,13 @@ class RankLawsTest {
                     ? runs.words("on" + size, rows, "--max_steps", "4", "--learning_rate", "1e-3", "--dtype", "fp64")
                     : RecipeRuns.in(folder).words("on" + size, RecipeRuns.POLICY, rows, "--max_steps", "4",
                             "--learning_rate", "1e-3", "--dtype", "fp64");
-            RankThreads.run(size, ranks -> Recipes.job(RecipeRuns.settings(command, words),
-                    new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
-                    online ? List.of(NamedReward.of("own", OnlineRuns.EVEN)) : List.of()).run());
+            RankThreads.run(size,
+                    ranks -> Recipes
+                            .job(RecipeRuns.settings(command, words),
+                                    new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false,
+                                            ranks),
+                                    online ? List.of(NamedReward.of("own", OnlineRuns.EVEN)) : List.of(), List.of())
+                            .run());
         }
         requireSame("on1", "on2");
         assertThat(runs.told().toString(StandardCharsets.UTF_8)).contains("an epoch has");
@@ -359,10 +364,13 @@ class RankLawsTest {
 
     private static void run(String command, int size, List<String> words, IntFunction<BooleanSupplier> stop,
             RewardFunction reward) throws Exception {
-        RankThreads.run(size, ranks -> Recipes.job(RecipeRuns.settings(command, words),
-                new TrainingJob.RunContext(words, new PrintStream(OutputStream.nullOutputStream()),
-                        stop.apply(ranks.rank()), ranks),
-                command.equals("dpo") ? List.of() : List.of(NamedReward.of("own", reward))).run());
+        RankThreads.run(size,
+                ranks -> Recipes
+                        .job(RecipeRuns.settings(command, words),
+                                new TrainingJob.RunContext(words, new PrintStream(OutputStream.nullOutputStream()),
+                                        stop.apply(ranks.rank()), ranks),
+                                command.equals("dpo") ? List.of() : List.of(NamedReward.of("own", reward)), List.of())
+                        .run());
     }
 
     @ParameterizedTest

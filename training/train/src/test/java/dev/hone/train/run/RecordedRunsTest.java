@@ -128,9 +128,11 @@ class RecordedRunsTest {
                 ? files.words(out, RecipeRuns.POLICY, files.data(command), all)
                 : online.words(out, online.prompts(), all);
         RankThreads.run(line.contains("{ranks}") ? 2 : 1,
-                ranks -> Recipes.job(RecipeRuns.settings(command, words),
-                        new TrainingJob.RunContext(words, new PrintStream(files.told(), true), stop, ranks),
-                        labelled ? List.of() : List.of(NamedReward.of("own", OnlineRuns.EVEN))).run());
+                ranks -> Recipes
+                        .job(RecipeRuns.settings(command, words),
+                                new TrainingJob.RunContext(words, new PrintStream(files.told(), true), stop, ranks),
+                                labelled ? List.of() : List.of(NamedReward.of("own", OnlineRuns.EVEN)), List.of())
+                        .run());
     }
 
     /** Metrics without times, then a digest of each file of weights and of the answers. */

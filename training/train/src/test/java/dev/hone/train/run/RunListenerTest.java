@@ -47,7 +47,7 @@ class RunListenerTest {
         OnlineRuns runs = OnlineRuns.in(folder);
         List<String> words = runs.words("run", runs.prompts(), "--max_steps", "2", "--num_generations", "4");
         Recipes.job(RecipeRuns.settings("grpo", words), context(runs.told()).with(noting),
-                List.of(NamedReward.of("own", OnlineRuns.EVEN))).run();
+                List.of(NamedReward.of("own", OnlineRuns.EVEN)), List.of()).run();
         assertThat(events).containsExactly("started 2", "answers 1 8 true", "row 1", "step 1", "answers 2 8 true",
                 "row 2", "step 2", "ended true", "closed");
     }

@@ -63,8 +63,11 @@ class SlowRankTest {
     }
 
     private static RunSummary run(String method, List<String> words, Collective ranks) {
-        return Recipes.job(RecipeRuns.settings(method, words),
-                new TrainingJob.RunContext(words, new PrintStream(OutputStream.nullOutputStream()), () -> false, ranks),
-                method.equals("grpo") ? List.of(NamedReward.of("even", OnlineRuns.EVEN)) : List.of()).run();
+        return Recipes
+                .job(RecipeRuns.settings(method, words),
+                        new TrainingJob.RunContext(words, new PrintStream(OutputStream.nullOutputStream()), () -> false,
+                                ranks),
+                        method.equals("grpo") ? List.of(NamedReward.of("even", OnlineRuns.EVEN)) : List.of(), List.of())
+                .run();
     }
 }

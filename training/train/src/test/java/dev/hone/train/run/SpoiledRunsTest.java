@@ -97,7 +97,7 @@ class SpoiledRunsTest {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         RankThreads.run(2, ranks -> Recipes.job(RecipeRuns.settings("grpo", words), new TrainingJob.RunContext(words,
                 new PrintStream(ranks.isFirst() ? log : OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8),
-                () -> false, ranks), List.of()).run());
+                () -> false, ranks), List.of(), List.of()).run());
         return log.toString(StandardCharsets.UTF_8);
     }
 

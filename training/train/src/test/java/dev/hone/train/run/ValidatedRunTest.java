@@ -33,7 +33,7 @@ class ValidatedRunTest {
                 .split(" ")));
         return Recipes.job(RecipeRuns.settings("grpo", words),
                 new TrainingJob.RunContext(words, new PrintStream(new ByteArrayOutputStream()), () -> false),
-                List.of(NamedReward.of("own", reward))).run();
+                List.of(NamedReward.of("own", reward)), List.of()).run();
     }
 
     private List<JsonNode> rollouts(String out) throws IOException {

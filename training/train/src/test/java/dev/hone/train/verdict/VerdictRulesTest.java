@@ -39,7 +39,9 @@ class VerdictRulesTest {
 
     private static Verdict verdict(Measurement before, Measurement after, RowKind rows,
             Map<Alternative, Measurement> alternatives) {
-        return VerdictRules.of(new Evidence(before, after, rows, alternatives, false, List.of())).written(Advice.NONE);
+        return VerdictRules
+                .of(new Evidence(before, after, rows, alternatives, false, List.of(), Evidence.INITIAL), "questions")
+                .written(Advice.NONE);
     }
 
     @Test
@@ -195,8 +197,10 @@ class VerdictRulesTest {
     @ParameterizedTest
     @CsvSource({"20, 15, false, MIXED", "20, 18, false, UNCHECKED", "20, 0, true, UNCHECKED", "7, 6, false, UNCHECKED"})
     void learnedFactsAreMixedIfATenthIsForgotten(int known, int kept, boolean specialist, Outcome outcome) {
-        assertThat(VerdictRules.of(new Evidence(answers(0, 60).with(Metric.GENERAL, right(known, 30)),
-                answers(56, 60).with(Metric.GENERAL, right(kept, 30)), RowKind.FACTS, Map.of(), specialist, List.of()))
+        assertThat(VerdictRules
+                .of(new Evidence(answers(0, 60).with(Metric.GENERAL, right(known, 30)),
+                        answers(56, 60).with(Metric.GENERAL, right(kept, 30)), RowKind.FACTS, Map.of(), specialist,
+                        List.of(), Evidence.INITIAL), "questions")
                 .outcome())
                 .isEqualTo(outcome);
     }
@@ -219,7 +223,7 @@ class VerdictRulesTest {
         JobSettings settings = Methods.settings(method,
                 Map.of("model", "m", "data", List.of("d"), "out", "o", "missing_eos_penalty", used));
         Evidence evidence = new Evidence(completions(0, false), completions(gain, true), RowKind.HELD_OUT, Map.of(),
-                false, List.of());
+                false, List.of(), Evidence.INITIAL);
         AdviceRules rules = new AdviceRules(VerdictRules.ofRun(evidence, settings), evidence, settings,
                 new RunHistory(), Map::of);
         assertThat(rules.advice().text()).isEqualTo("Train again from the start: --missing_eos_penalty " + advised);
@@ -231,7 +235,7 @@ class VerdictRulesTest {
         JobSettings settings = Methods.settings("grpo",
                 List.of("--model", "m", "--data", "d", "--out", "o", "--" + key, value));
         Evidence evidence = new Evidence(completions(0, false), completions(2, true), RowKind.HELD_OUT, Map.of(), false,
-                List.of());
+                List.of(), Evidence.INITIAL);
         AdviceRules rules = new AdviceRules(VerdictRules.ofRun(evidence, settings), evidence, settings,
                 new RunHistory(), Map::of);
         assertThat(rules.advice().text()).contains("--outlier_penalty", "--stop_on_collapse");
@@ -243,7 +247,7 @@ class VerdictRulesTest {
     void aModelWithoutAGainIsToldOfAnAlternativeThatIsAhead(int model, int nearest, String advice) {
         JobSettings settings = Methods.settings("sft", Map.of("model", "m", "data", List.of("d"), "out", "o"));
         Evidence evidence = new Evidence(answers(8, 100), answers(model, 100), RowKind.HELD_OUT,
-                Map.of(Alternative.NEAREST_ROW, answers(nearest, 100)), false, List.of());
+                Map.of(Alternative.NEAREST_ROW, answers(nearest, 100)), false, List.of(), Evidence.INITIAL);
         Findings result = VerdictRules.ofRun(evidence, settings);
         assertThat(result.outcome()).isIn(Outcome.SAME, Outcome.UNCHECKED);
         assertThat(new AdviceRules(result, evidence, settings, new RunHistory(), Map::of).advice().text())
@@ -303,8 +307,7 @@ class VerdictRulesTest {
         JobSettings settings = Methods.settings("grpo", List.of("--model", "m", "--data", "d", "--out", "o", "--" + key,
                 value.formatted(folder.resolve("model"))));
         Evidence evidence = new Evidence(completions(0, false), completions(2, false), RowKind.HELD_OUT, Map.of(),
-                false,
-                List.of());
+                false, List.of(), Evidence.INITIAL);
         Findings found = VerdictRules.ofRun(evidence, settings);
         Verdict verdict = found.written(new AdviceRules(found, evidence, settings, new RunHistory(), Map::of).advice());
         assertThat(verdict.next().text()).startsWith("Train the reward model again");
