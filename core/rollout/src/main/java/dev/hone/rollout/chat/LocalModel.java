@@ -147,7 +147,7 @@ public class LocalModel implements AutoCloseable {
      * requests again, such as a customer's by user. Close only one of the two objects.
      */
     public LocalModel withCacheSalt(String cacheSalt) {
-        return new LocalModel(this, cacheSalt.isEmpty() ? salt : salt + cacheSalt.length() + " " + cacheSalt, bestOf);
+        return cacheSalt.isEmpty() ? this : new LocalModel(this, salt + cacheSalt.length() + " " + cacheSalt, bestOf);
     }
 
     /**
