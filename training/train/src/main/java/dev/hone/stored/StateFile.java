@@ -41,7 +41,7 @@ record StateFile(Path path, int format, String remedy) {
 
     <T> T value(JsonNode json, Class<T> type) {
         try {
-            return JSON.treeToValue(json, type);
+            return JSON.readerFor(type).readValue(json);
         } catch (JacksonException wrong) {
             throw damaged(wrong.getCause() instanceof ConfigException refused
                     ? "a wrong value of " + refused.problems().getFirst().key()

@@ -73,14 +73,14 @@ public final class StoredIdentity {
 
     /** @param stored {@link #json}, with all of today's settings */
     public Converted convertedFor(Present now, JsonNode stored) {
-        ObjectNode identity = stored.deepCopy().asObject();
+        ObjectNode identity = (ObjectNode) stored.deepCopy();
         if (checkpoint.format() > WITH_RULES) { return new Converted(identity, false, Optional.empty()); }
         if (!json.has("inputs")) { adoptInputs(identity, now); }
         boolean otherRules = !json.at("/data/token_rules").asString("").equals(TODAYS_RULES);
         Optional<String> change = otherRules
                 ? Optional.of("tokens, pairs and dropout")
                 : Optional.of("dropout").filter(_ -> now.hasOtherMasks());
-        ObjectNode rows = now.identity.path("content").deepCopy().asObject();
+        ObjectNode rows = (ObjectNode) now.identity.path("content").deepCopy();
         rows.retain(identity.path("content").propertyStream()
                 .filter(each -> DIGEST.matcher(each.getValue().asString("")).find()
                         && !each.getValue().equals(rows.get(each.getKey())))

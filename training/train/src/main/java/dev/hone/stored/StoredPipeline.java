@@ -124,7 +124,7 @@ public final class StoredPipeline {
         return file.read(type, json -> {
             if (json.path("trials").isEmpty()) { throw file.damaged("no trials"); }
             if (StateFile.formatOf(json) < SWEEP_FORMAT && trials.stream().anyMatch(StoredPipeline::isUnchanged)) {
-                json.path("trials").forEach(trial -> trial.asObject().put("shared",
+                json.path("trials").forEach(trial -> ((ObjectNode) trial).put("shared",
                         trial.path("shared").asString("").replaceFirst("^\\S+", digest)));
             }
             json.put("format", SWEEP_FORMAT);

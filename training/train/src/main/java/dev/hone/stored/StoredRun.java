@@ -50,7 +50,7 @@ public final class StoredRun {
      */
     public static Optional<ObjectNode> identity(EarlierRun run) {
         return run.identities().stream().filter(JsonNode::isObject).findFirst().map(stored -> {
-            ObjectNode identity = stored.deepCopy().asObject();
+            ObjectNode identity = (ObjectNode) stored.deepCopy();
             run.manifest().started().ifPresent(time -> identity.putIfAbsent("date",
                     identity.stringNode(time.atZone(ZoneId.systemDefault()).toOffsetDateTime().toString())));
             ObjectNode data = identity.withObjectProperty("data");
