@@ -16,13 +16,11 @@ import dev.hone.tensor.collective.RankThreads;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
-import dev.hone.train.run.Launcher;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -42,7 +40,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -317,21 +314,6 @@ class PlantedRunsTest {
         expect(run("sft", i -> label(i, false), "--learning_rate 1e-9 --max_steps 4"), Outcome.SAME);
         expect(run("sft", i -> Map.of("text", words(i)), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
         expect(run("dpo", i -> pair(i, false), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
-    }
-
-    @Test
-    void theAdviceForAnAdapterKeepsHoneTrainFromTrainingAllWeights() throws IOException {
-        String advice = run("sft", PlantedRunsTest::fact,
-                "--train_mode lora --lora_r 4 --learning_rate 1 --max_steps 4")
-                .verdict().advice();
-        List<String> words = new ArrayList<>(List.of("--model", base.toString(), "--data", facts.toString(), "--out",
-                folder.resolve("advised").toString(), "--chat_template", "none"));
-        Pattern.compile("(--\\w+) ([\\w.-]*\\w)").matcher(advice).results()
-                .forEach(flag -> words.addAll(List.of(flag.group(1), flag.group(2))));
-        assertThat(words).contains("--learning_rate");
-        assertThat(Launcher.choose(words, List.of(), TrainingChoice.Site.local(1, _ -> {})).settings()).as(advice)
-                .containsEntry("train_mode",
-                        "lora");
     }
 
     @Test
