@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.pipeline.io.Results;
+import dev.hone.train.checkpoint.OutFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,10 @@ class ResultsTest {
 
     @Test
     void aRefusedScoreKeepsItsFile() throws IOException {
-        Path file = Files.writeString(folder.resolve("scores.jsonl"), "earlier\n");
+        Path file = folder.resolve("scores.jsonl");
+        try (OutFolder _ = OutFolder.claimFiles(List.of(file))) {
+            Files.writeString(file, "earlier\n");
+        }
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"Hello\"}\n");
         String[] flags = {"--data", rows.toString(), "--out", file.toString(), "--chat_template", "missing.jinja"};
         assertThat(Cli.model("score", flags).code()).isEqualTo(2);
