@@ -38,6 +38,9 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     public static final String CANDIDATES = "candidates";
     public static final String PREFERENCES = "preferences";
 
+    /** A stage's own process creates it by reflection. */
+    public CompareStage() { this(Optional.empty(), List.of()); }
+
     /** The usual number of rated answers of each model. */
     public static int comparisons(boolean people) { return people ? 60 : 192; }
 

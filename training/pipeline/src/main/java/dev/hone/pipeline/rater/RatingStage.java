@@ -71,6 +71,9 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         }
     }
 
+    /** A stage's own process creates it by reflection. */
+    public RatingStage() { this(Optional.empty()); }
+
     @Override public String name() { return "rate"; }
 
     @Override public Makes makes() { return Makes.DATA; }

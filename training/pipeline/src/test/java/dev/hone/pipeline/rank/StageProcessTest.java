@@ -8,6 +8,7 @@ import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.ModelException;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -57,7 +58,7 @@ class StageProcessTest {
 
     @Test
     void aStageWithAFunctionStaysInItsProgram() {
-        assertThat(List.of(new Gate(), new RatingStage(Optional.empty()))).allMatch(StageProcess::supports);
+        assertThat(List.of(new Gate(), new RatingStage(), new CompareStage())).allMatch(StageProcess::supports);
         assertThat(StageProcess.supports(new RatingStage(Optional.of(_ -> Score.of(1))))).isFalse();
     }
 }
