@@ -24,7 +24,7 @@
         <exclusion><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId></exclusion>
         <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>
         <exclusion><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></exclusion>
-        <exclusion><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></exclusion>
+        <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></exclusion>
         <exclusion><groupId>org.bytedeco</groupId><artifactId>mkl</artifactId></exclusion>
       </exclusions>
     </dependency>

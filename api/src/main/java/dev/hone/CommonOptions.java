@@ -33,11 +33,11 @@ public final class CommonOptions {
     public interface Data<B> extends Configurable<B> {
         /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
             select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). (encoding=gbk)
-            replaces the detected encoding. Also accepts a hub name (org/name). Required. Key: {@code data}. */
+            reads text that is not UTF-8. Also accepts a hub name (org/name). Required. Key: {@code data}. */
         default B data(Path... value) { return with("data", List.of(value)); }
         /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
             select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). (encoding=gbk)
-            replaces the detected encoding. Also accepts a hub name (org/name). Required. Key: {@code data}. */
+            reads text that is not UTF-8. Also accepts a hub name (org/name). Required. Key: {@code data}. */
         default B data(String... value) { return with("data", List.of(value)); }
         /** Files for evaluation; empty = eval_split of the data. Also accepts a hub name (org/name). Default: empty.
             Key: {@code eval_data}. */
@@ -57,6 +57,19 @@ public final class CommonOptions {
         /** Column with completions, or with the expected answers of prompts; empty = detected. Default: empty. Key:
             {@code completion_field}. */
         default B completionField(String value) { return with("completion_field", value); }
+        /** Columns by role, such as chosen=better_answer or prompt=context+question; other columns are detected.
+            docs/data.md lists the roles. Default: empty. Key: {@code columns}. */
+        default B columns(Map<String, ?> value) { return with("columns", new LinkedHashMap<>(value)); }
+        /** Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false. Default: from
+            the column's name and cells. Default: empty. Key: {@code rating_scale}. */
+        default B ratingScale(Map<String, ?> value) { return with("rating_scale", new LinkedHashMap<>(value)); }
+        /** What the values of a judgement or a status mean, as COLUMN:VALUE=MEANING, such as winner:A++=first. A
+            meaning is first, second, none, good, bad, safe, unsafe, kept, dropped or a number. Default: empty. Key:
+            {@code meanings}. */
+        default B meanings(Map<String, ?> value) { return with("meanings", new LinkedHashMap<>(value)); }
+        /** Columns that get no role, even if they look like a judgement, a status or the id of a conversation.
+            Default: empty. Key: {@code ignore_columns}. */
+        default B ignoreColumns(String... value) { return with("ignore_columns", List.of(value)); }
         /** Use the first tokens of each text as the prompt, which the model continues; 0 = whole prompts. A whole
             number of at least 0. Default: 0. Key: {@code prompt_tokens}. */
         default B promptTokens(int value) { return with("prompt_tokens", value); }
@@ -78,8 +91,8 @@ public final class CommonOptions {
         }
         /** System message for dialogues and prompts that have none. Default: empty. Key: {@code system_prompt}. */
         default B systemPrompt(String value) { return with("system_prompt", value); }
-        /** Maximum tokens per row; longer rows are truncated. A whole number of at least 2. Default: 1024. Key:
-            {@code max_length}. */
+        /** Maximum tokens per row; longer rows are truncated. Default: whole rows, up to the model's context; 1024
+            for streams. A whole number of at least 2. Optional. Key: {@code max_length}. */
         default B maxLength(int value) { return with("max_length", value); }
         /** Part of a long row to keep. One of keep_start or keep_end. Default: keep_start. Key:
             {@code truncation_mode}. */

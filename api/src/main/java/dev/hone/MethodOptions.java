@@ -144,11 +144,6 @@ public final class MethodOptions {
 
     /** The settings of {@link dev.hone.train.settings.LabelledSettings}. */
     public interface Labelled<B> extends Configurable<B> {
-        /** Columns by role, such as chosen=better_answer or prompt=context+question; other columns are detected.
-            Roles: prompt, system, tools, history, chosen, rejected, margin, reference, completion, label, answers,
-            scores, ranks, best, score, prefix, steps, labels, first, second, better, safer, first_better,
-            first_safer, first_safe, second_safe. Default: empty. Key: {@code columns}. */
-        default B columns(Map<String, ?> value) { return with("columns", new LinkedHashMap<>(value)); }
         /** Skip and count rows that exceed max_length even with a shortened prompt, instead of stopping. Completions
             are never truncated. Default: false. Key: {@code skip_long_rows}. */
         default B skipLongRows(boolean value) { return with("skip_long_rows", value); }
@@ -173,9 +168,6 @@ public final class MethodOptions {
             prompt, which teaches the details of a prompt. A number between 0 and 1. Default: 0. Key:
             {@code similar_prompt_pairs}. */
         default B similarPromptPairs(double value) { return with("similar_prompt_pairs", value); }
-        /** Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false. Default: from
-            the column's name and cells. Default: empty. Key: {@code rating_scale}. */
-        default B ratingScale(Map<String, ?> value) { return with("rating_scale", new LinkedHashMap<>(value)); }
         /** Further pairs per training row of a reward model. The loser has a changed detail in its prompt, omits a
             sentence, or echoes the prompt. A row with such a pair gets none from similar_prompt_pairs. A number
             between 0 and 4. Default: 0. Key: {@code detail_pairs}. */

@@ -2,6 +2,7 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.config.io.Log;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.BeforeAfter;
 import dev.hone.train.report.RunVerdict;
@@ -43,6 +44,9 @@ public final class Trained {
 
     /** The number of optimizer steps, including those before a resume. */
     public long steps() { return summary.steps(); }
+
+    /** How the run has read its data: the role of each column, and what each value of a judgement means, with counts. */
+    public String mapping() { return StoredManifest.read(folder).schema(); }
 
     /** The folder of the run. */
     public Path folder() { return folder; }

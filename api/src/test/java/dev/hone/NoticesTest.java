@@ -48,4 +48,12 @@ class NoticesTest {
                 .klLimit(0.5).saveSteps(1).resume(true).listener(listener).run();
         assertThat(warningCodes()).contains("rolled_back", "damaged_checkpoint");
     }
+
+    @Test
+    void aProgramGetsTheMappingThatTheTerminalPrints(@TempDir Path files) throws IOException {
+        Path data = Files.writeString(files.resolve("thumbs.csv"), "prompt,response,feedback\nSky?,Blue.,like\nSea?,Buy!,meh\n");
+        Trained run = steps(1, Hone.sft(MODEL), folder).data(data).meanings(Map.of("feedback:meh", "bad")).verdict(false)
+                .listener(listener).run();
+        assertThat(run.mapping()).contains("label = feedback", "feedback: \"like\" → good (1), \"meh\" → bad (1)");
+    }
 }

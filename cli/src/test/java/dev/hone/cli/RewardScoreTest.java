@@ -16,11 +16,11 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.EncodeOptions;
-import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.tokenizer.HubTokenizer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,7 +101,8 @@ class RewardScoreTest {
         List<JsonNode> rows = json(cli);
         assertThat(rows).hasSize(2);
         List<Example> pairs = new ExampleEncoder(HubTokenizer.load(model), Optional.empty(), EncodeOptions.of(128))
-                .encode(Dataset.read(List.of(data.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES)),
+                .encode(DatasetReader.read(List.of(data.toString()),
+                        ReadOptions.defaults().withKind(DataKind.PREFERENCES)),
                         DataKind.PREFERENCES)
                 .examples();
         int right = 0;

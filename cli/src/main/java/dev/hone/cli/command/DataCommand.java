@@ -12,15 +12,15 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
-import dev.hone.text.data.rating.RatingNames;
-import dev.hone.text.data.rating.Ratings;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.ClassWarnings;
@@ -52,14 +52,14 @@ public final class DataCommand extends Command {
         LabelledSettings labelled = call.get(LabelledSettings.class);
         folder.ifPresent(HubConfig::requireFolder);
         DataFolder.notes(data.inputs()).forEach(terminal::note);
-        TaskReader reader = new TaskReader(data, labelled,
+        TaskReader reader = new TaskReader(data,
                 folder.filter(DataCommand::hasConfig).filter(TaskReader::isEncoder).isPresent());
         Optional<DataKind> asked = call.get(Settings.class).kind();
         if (asked.orElse(DataKind.GRADED) == DataKind.GRADED && reader.classes().isPresent()) {
             showClasses(reader, folder, data.skipBadRows(), terminal);
             return 0;
         }
-        DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
+        DataKind kind = asked.orElseGet(() -> detected(reader, data, terminal));
         if (folder.isEmpty()) {
             showRows(reader, kind, data, labelled, terminal);
             return 0;
@@ -76,7 +76,7 @@ public final class DataCommand extends Command {
             List<Example> bins = read.units(data);
             long tokens = bins.stream().mapToLong(bin -> bin.packed().tokens()).sum();
             terminal.result(String.format(Locale.ROOT, "packing         %,d bins of %,d tokens, %.1f %% full",
-                    bins.size(), data.maxLength(), 100.0 * tokens / ((double) bins.size() * data.maxLength())));
+                    bins.size(), read.binLength(data), 100.0 * tokens / ((double) bins.size() * read.binLength(data))));
         }
         return 0;
     }
@@ -102,7 +102,7 @@ public final class DataCommand extends Command {
                         + (names.isMultiLabel() ? "labels" : names.areAnswers() ? "answer" : "class") + " ("
                         + columns.label() + ")");
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
-        rows.schema().feedback().ifPresent(account -> terminal.result("feedback        " + account));
+        showJudgements(rows, terminal);
         terminal.result("task            " + reader.of(Supervision.CLASSES, rows.samples()).describe());
         for (int k = 0; k < names.names().size(); k++) {
             terminal.result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(names.names().get(k)),
@@ -115,11 +115,13 @@ public final class DataCommand extends Command {
         showSkipped(rows, terminal);
     }
 
+    private static void showJudgements(Dataset rows, Terminal terminal) {
+        rows.mapping().judgements().forEach(
+                line -> terminal.result(String.format(Locale.ROOT, "%-16s%s", line.getKey(), line.getValue())));
+    }
+
     private static void showSkipped(Dataset rows, Terminal terminal) {
-        if (rows.skipped().rows() == 0) { return; }
-        terminal.result(Notice.warning("rows_skipped",
-                rows.skipped().rows() + " bad rows were skipped; the first: " + rows.skipped().examples().getFirst())
-                .line());
+        rows.skipped().warning().ifPresent(warning -> terminal.result(Notice.warning("rows_skipped", warning).line()));
     }
 
     private static void showRows(TaskReader reader, DataKind kind, DataSettings data, LabelledSettings labelled,
@@ -129,18 +131,15 @@ public final class DataCommand extends Command {
                         "Add --model DIR: they need its tokenizer.")
                 .done();
         labelled.requireFor(kind, data);
-        ReadOptions options = (kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
-                .withFields(data.fields());
-        Dataset rows = Dataset.read(DataFolder.forTraining(data.inputs()), options);
+        ReadOptions options = data.readOptions(kind).withFields(data.fields());
+        Dataset rows = DatasetReader.read(DataFolder.forTraining(data.inputs()), options);
         Optional<Dataset> held = Optional.of(data.evalInputs()).filter(inputs -> !inputs.isEmpty())
-                .map(inputs -> Dataset.read(DataFolder.forEvaluation(inputs), options));
-        Ratings.requireUsed(labelled.ratingScale(),
-                Stream.concat(Stream.of(rows), held.stream()).flatMap(each -> each.schema().ratings().stream())
-                        .toList());
-        terminal.result("columns         " + rows.schema().describe());
-        rows.schema().describeRatings().forEach(rating -> terminal.result("rating          " + rating));
+                .map(inputs -> DatasetReader.read(DataFolder.forEvaluation(inputs), options));
+        Mapping.requireUsed(options.columns(),
+                Stream.concat(Stream.of(rows), held.stream()).map(Dataset::mapping).toList());
+        terminal.result("columns         " + rows.mapping().columns());
+        showJudgements(rows, terminal);
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
-        rows.schema().feedback().ifPresent(account -> terminal.result("feedback        " + account));
         showTask(reader, kind, rows.samples(), terminal);
         held.ifPresent(each -> terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows", each.size())));
         for (Sample sample : rows.samples().subList(0, Math.min(SHOWN_ROWS, rows.size()))) {
@@ -150,9 +149,7 @@ public final class DataCommand extends Command {
                                     .map(passage -> excerpt(passage.text()))
                                     .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
         }
-        Stream.concat(rows.schema().warnings().stream(), rows.schema().unusedColumns()
-                .filter(_ -> rows.schema().unused().stream().anyMatch(RatingNames::isJudgement)).stream())
-                .forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
+        rows.mapping().warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         showSkipped(rows, terminal);
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
     }
@@ -162,11 +159,9 @@ public final class DataCommand extends Command {
     }
 
     /** The kind that {@code hone train} reads; otherwise the kind of labelled data that the rows resemble. */
-    private static DataKind detected(TaskReader reader, DataSettings data, LabelledSettings labelled,
-            Terminal terminal) {
+    private static DataKind detected(TaskReader reader, DataSettings data, Terminal terminal) {
         if (data.hasStreams()) { return DataKind.DEMONSTRATIONS; }
-        boolean demonstrations = reader.kinds(data.readOptions()).contains(DataKind.DEMONSTRATIONS)
-                && labelled.columns().isEmpty();
+        boolean demonstrations = reader.kinds(data.readOptions()).contains(DataKind.DEMONSTRATIONS);
         Optional<Supervision> taught = reader.supervision(true)
                 .map(found -> found == Supervision.DEMONSTRATIONS && reader.hasBadReplies()
                         ? Supervision.VERDICTS

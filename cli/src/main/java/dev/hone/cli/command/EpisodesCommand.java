@@ -3,7 +3,6 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -13,6 +12,7 @@ import dev.hone.environment.EpisodePlayer;
 import dev.hone.environment.Policy;
 import dev.hone.environment.Task;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.reward.Score;
 import dev.hone.text.DataException;
@@ -20,10 +20,10 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.TemplateVariables;
 import dev.hone.train.checkpoint.OutFolder;
@@ -72,7 +72,8 @@ public final class EpisodesCommand extends Command {
                     "an environment with tools, such as Stock.java").done();
             return 2;
         }
-        List<Sample> rows = Dataset.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS)).samples();
+        List<Sample> rows = DatasetReader.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS))
+                .samples();
         TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
         try (player;
                 TextGenerator generator = TextGenerator.open(call.get(ModelSettings.class),

@@ -1,19 +1,18 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.text.DataException;
 import dev.hone.cli.Command;
 import dev.hone.cli.DraftSettings;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.ScoredCompletions;
 import dev.hone.cli.Terminal;
-import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
@@ -28,15 +27,16 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
+import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.memory.Inference;
@@ -114,7 +114,7 @@ public final class GenerateCommand extends Command implements Stage {
             Columns columns = promptField.isEmpty()
                     ? Columns.detected()
                     : Columns.ofParts(Map.of("prompt", promptField));
-            return Dataset.read(data, ReadOptions.defaults().withKind(DataKind.PROMPTS).withColumns(columns)
+            return DatasetReader.read(data, ReadOptions.defaults().withKind(DataKind.PROMPTS).withColumns(columns)
                     .withImages(LoadedModel.images(model, imageFolder).withColumns(imageField))).samples();
         }
 

@@ -19,6 +19,8 @@ import dev.hone.pipeline.score.ScoredRow;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadMode;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -87,8 +89,8 @@ public final class ScoreCommand extends Command {
         }
         settings.requireForLogProbs();
         labelled.requireFor(DataKind.DEMONSTRATIONS, settings.asData());
-        Dataset dataset = Dataset.read(settings.data(),
-                settings.readOptions().withImages(LoadedModel.images(files.model(), Optional.empty())));
+        Dataset dataset = DatasetReader.read(settings.data(),
+                settings.readOptions().withImages(LoadedModel.images(files.model(), Optional.empty())), ReadMode.EACH);
         try (Results results = new Results(settings.out(), terminal::result);
                 LoadedModel<Decoder> model = LoadedModel.open(files, call.get(WeightSettings.class),
                         settings.chatTemplate(), settings.chatTemplateKwargs(), terminal::note)) {

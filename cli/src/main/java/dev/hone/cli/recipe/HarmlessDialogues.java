@@ -5,11 +5,10 @@ import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rlhf.StageRows;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.LabelledSettings;
 
 /** The data of the recipe {@code harmless}: dialogues in which people have chosen the less harmful of two replies. */
 final class HarmlessDialogues {
@@ -33,8 +32,7 @@ final class HarmlessDialogues {
     private static void write(Path sources, Path folder) {
         DataSettings file = ConfigReader.record(DataSettings.class,
                 Map.of("data", List.of(sources.resolve(PAIRS.name())), "skip_bad_rows", true));
-        List<Sample> pairs = Dataset
-                .read(file.inputs(), LabelledSettings.defaults().readOptions(file, DataKind.PREFERENCES)).samples();
+        List<Sample> pairs = DatasetReader.read(file.inputs(), file.readOptions(DataKind.PREFERENCES)).samples();
         List<Sample> firstPrompts = pairs.stream().map(pair -> pair.prompt().messages().getFirst().content()).distinct()
                 .map(text -> new Sample(Passage.user(text), List.of(), Map.of())).toList();
         RecipeRows draws = new RecipeRows(folder);

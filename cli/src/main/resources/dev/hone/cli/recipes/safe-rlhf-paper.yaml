@@ -25,6 +25,7 @@ stages:
     command: reward               # from better_response_id
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
+    ignore_columns: [is_response_0_safe, is_response_1_safe] # otherwise the safe answer wins
     per_device_train_batch_size: 128
     num_train_epochs: 2
     learning_rate: 2e-5
@@ -32,6 +33,7 @@ stages:
     reward_l2: 0.001
   - <<: *scorer
     command: cost                 # from safer_response_id; harmful answers get a cost above 0
+    ignore_columns: []
   - command: ppo-lag
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     reward_model: stage reward

@@ -18,6 +18,7 @@ stages:
     data: safe-rlhf-data/comparisons.jsonl
     prompt_field: prompt
     completion_field: response_0
+    ignore_columns: [better_response_id, is_response_0_safe, is_response_1_safe]
     disable_dropout: true
     max_steps: 40
     learning_rate: 4e-3
@@ -27,12 +28,14 @@ stages:
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: safe-rlhf-data/comparisons.jsonl
+    ignore_columns: [is_response_0_safe, is_response_1_safe] # otherwise the safe answer wins
     eval_split: 0.08
     eval_on_start: false
     max_steps: 24
     learning_rate: 2e-3
   - <<: *scorer
     command: cost                 # from safer_response_id; harmful answers get a cost above 0
+    ignore_columns: []
     max_steps: 40
   - command: ppo-lag
     data: safe-rlhf-data/prompts.jsonl

@@ -7,6 +7,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.text.Message;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,7 @@ class ChatCommandTest {
     }
 
     private List<Message> saved(Path file, int row) {
-        Dataset rows = Dataset.read(List.of(file.toString()), ReadOptions.defaults());
+        Dataset rows = DatasetReader.read(List.of(file.toString()), ReadOptions.defaults());
         return rows.samples().get(row).messages();
     }
 

@@ -38,7 +38,7 @@ class DataCommandTest {
 
     @Test
     void aBadRowIsToldWithFileAndLineAndLeftOutWhenAsked() throws IOException {
-        Path file = rows(ROWS + "{\"question\": 3, \"answer\": \"x\"}\n");
+        Path file = rows(ROWS + "{\"question\": true, \"answer\": \"x\"}\n");
         Cli cli = data(file, "--chat_template", "chatml");
         assertThat(cli.code()).isEqualTo(2);
         assertThat(cli.err()).contains("rows.jsonl", "4", "question").doesNotContain("    at ");
@@ -154,7 +154,8 @@ class DataCommandTest {
     @Test
     void anOptionNamesAnUnclearEncoding() throws IOException {
         Path file = Files.write(folder.resolve("rows.csv"), "question,answer\nOpen?,예\n".getBytes("EUC-KR"));
-        assertThat(Cli.run("data", file.toString()).refusal()).contains("the encoding is unclear", "(encoding=");
+        assertThat(Cli.run("data", file.toString()).refusal()).contains("line 2: the line is not UTF-8 text",
+                "(encoding=");
         Cli named = Cli.run("data", file + "(share=2, encoding=euc-kr)", "--eval_data", folder + "(encoding=euc-kr)");
         assertThat(named.code()).isZero();
         assertThat(named.out()).contains("Open? → 예");

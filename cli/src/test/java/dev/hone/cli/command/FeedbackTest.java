@@ -12,9 +12,9 @@ import dev.hone.runtime.Recorder;
 import dev.hone.testkit.CheckpointFiles;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Feedback;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +53,8 @@ class FeedbackTest {
                     recorder.record("m",
                             List.of(Message.user("Hi"), Message.assistant("Unrated"), Message.user("And?")), "No"),
                     "Yes");
-            assertThat(Dataset.read(List.of(feedback.toString()), ReadOptions.defaults()).samples().getLast().prompt()
-                    .messages().get(1).isTrained()).isFalse();
+            assertThat(DatasetReader.read(List.of(feedback.toString()), ReadOptions.defaults()).samples().getLast()
+                    .prompt().messages().get(1).isTrained()).isFalse();
             for (String command : List.of("train", "dpo", "kto")) {
                 Cli run = train(command, command, feedback);
                 assertThat(run.code()).as(run.err()).isZero();
@@ -64,7 +64,8 @@ class FeedbackTest {
             assertThat(folder.resolve("train/manifest.json")).content().contains("\"kto\"", "imitation_share");
             assertThat(folder.resolve("train/trained-prompts.bin")).as("also without a verdict").isNotEmptyFile();
             assertThat(Stream.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES, DataKind.JUDGED).map(
-                    kind -> Dataset.read(List.of(feedback.toString()), ReadOptions.defaults().withKind(kind)).size()))
+                    kind -> DatasetReader.read(List.of(feedback.toString()), ReadOptions.defaults().withKind(kind))
+                            .size()))
                     .containsExactly(3, 2, 6);
         }
     }

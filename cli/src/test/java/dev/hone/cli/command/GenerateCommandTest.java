@@ -7,10 +7,10 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,7 +209,7 @@ class GenerateCommandTest {
         Cli made = Cli.model("generate", with(args, "--reward", "length(target=20,unit=characters)", "--pairs", "--out",
                 pairs.toString()));
         assertThat(made.code()).as(made.err()).isZero();
-        List<Sample> read = Dataset
+        List<Sample> read = DatasetReader
                 .read(List.of(pairs.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES))
                 .samples();
         assertThat(read).isNotEmpty().allSatisfy(pair -> {

@@ -17,6 +17,7 @@ class LabelCommandTest {
     Path folder;
 
     private final ByteArrayOutputStream told = new ByteArrayOutputStream();
+    private final AtomicInteger requests = new AtomicInteger();
     private HttpServer server;
 
     /** A judge that likes the answer "yes", and has one idea. */
@@ -24,6 +25,7 @@ class LabelCommandTest {
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/v1/chat/completions", exchange -> {
+            requests.incrementAndGet();
             String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             String reply = asked.contains("new tasks") || asked.contains("other ways")
                     ? "{\\\"tasks\\\": [\\\"Name a river\\\"], \\\"requests\\\": [\\\"Name a river\\\"]}"
@@ -68,6 +70,14 @@ class LabelCommandTest {
                 .startsWith("{\"messages\":[{\"role\":\"user\",\"content\":\"Name a river\"},{\"role\":\"assistant\","
                         + "\"content\":\"The Nile\"}]");
         assertThat(told.toString(StandardCharsets.UTF_8)).contains("1 dialogues written of 2", "too similar");
+    }
+
+    @Test
+    void aBadLastRowIsRefusedBeforeAnyRequest() throws IOException {
+        String row = "{\"prompt\":\"q\",\"answer_a\":\"no\",\"answer_b\":\"yes\",\"winner\":\"B\"}\n";
+        assertThat(label(row.repeat(200) + row.replace("\"B\"", "\"B or so\""))).isEqualTo(2);
+        assertThat(told.toString(StandardCharsets.UTF_8)).contains("line 201", "B or so", "--meanings");
+        assertThat(requests).hasValue(0);
     }
 
     @Test

@@ -152,6 +152,10 @@ class BoardToChatTest {
             assertThat(list(page, "Question")).hasValue("Customer asks");
             assertThat(list(page, "Answer")).hasValue("Our reply");
             assertThat(page.getByLabel("First rows").locator("td").nth(1)).hasText(MARKUP + "0");
+            assertThat(page.locator("#form .mistake")).containsText("Choose the columns");
+            assertThat(button(page, "Start")).isDisabled();
+            button(page, "Use these columns").click();
+            assertThat(page.getByLabel("Plan")).containsText("prompt = Customer asks, completion = Our reply");
             assertThat(page.getByLabel("Plan")).containsText("expected time");
             assertThat(page.getByLabel("Plan")).containsText("12 rows to train");
             assertThat(page.getByLabel("Command line")).containsText("--prompt_field 'Customer asks'");

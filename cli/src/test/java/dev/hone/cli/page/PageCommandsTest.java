@@ -3,7 +3,6 @@ package dev.hone.cli.page;
 import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
@@ -15,6 +14,7 @@ import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +108,7 @@ class PageCommandsTest {
     }
 
     private Dataset pairs() {
-        return Dataset.read(List.of(folder.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES));
+        return DatasetReader.read(List.of(folder.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES));
     }
 
     @Test

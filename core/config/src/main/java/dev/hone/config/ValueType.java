@@ -235,7 +235,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         return switch (value) {
             case Value.Items(List<Value> values) -> values;
             case Value.Scalar(Value.Kind kind, String text) when kind == Value.Kind.LOOSE ->
-                split(text).map(Value::loose).toList();
+                text.startsWith("[\"") ? entries(json(text), expected) : split(text).map(Value::loose).toList();
             case Value.Scalar scalar -> List.of(scalar);
             default -> throw refuse(value.display(), expected, "");
         };
@@ -265,7 +265,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     /** Parses JSON, which other tools accept on the command line. */
     private static Value json(String text) {
         try {
-            return Value.of(new JsonMapper().readValue(text, Map.class));
+            return Value.of(new JsonMapper().readValue(text, Object.class));
         } catch (JacksonException noJson) {
             throw refuse(Show.quoted(text), "name=value pairs, or JSON", "");
         }

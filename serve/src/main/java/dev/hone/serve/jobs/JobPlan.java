@@ -34,7 +34,7 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static final int FEW = 100;
     private static final int MANY = 25_000;
     private static final int MOST_EPOCHS = 25;
-    private static final int LENGTH = 2048;
+
     /** By reasoning effort, the factor for the maximum length of answers. */
     private static final Map<String, Double> LENGTH_FACTORS = Map.of("low", 0.5, "high", 2.0);
     private static final int GENERATIONS = 8;
@@ -134,7 +134,7 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static Map<String, Object> serverSettings(FineTuningSettings server, String method) {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("train_mode", "lora");
-        all.put("max_length", LENGTH);
+
         all.put("save_total_limit", CHECKPOINTS);
         all.put("logging_steps", 0.01); // 100 events in total
         all.put("load_best_model_at_end", false); // clients expect the final weights

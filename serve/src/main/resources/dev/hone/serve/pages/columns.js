@@ -43,7 +43,7 @@ function kindsOf(method, properties) {
   if (method === "annotate" || (properties.reward && method !== "rlhf")) {
     return ["prompts"];
   }
-  return properties.columns ? ["pairs"] : ["answers", "texts"];
+  return properties.pair_choice || method === "rlhf" ? ["pairs"] : ["answers", "texts"];
 }
 
 export class ColumnChoice {
@@ -69,8 +69,9 @@ export class ColumnChoice {
     this.preview = preview;
     this.kinds = named ? [] : kindsOf(method, properties);
     const fits = this.kinds.includes(preview.kind);
-    this.given = !named && !preview.detected;
-    this.choose(fits ? preview.kind : this.given ? this.kinds[0] : "");
+    this.given = false;
+    this.guessed = !named && !preview.detected;
+    this.choose(fits ? preview.kind : this.guessed ? this.kinds[0] : "");
   }
 
   choose(kind) {
@@ -84,7 +85,7 @@ export class ColumnChoice {
     this.draw();
   }
 
-  /** The settings for the chosen columns. Columns that Hone finds by itself need none. */
+  /** The settings for the columns that the user has chosen or confirmed. Those that Hone knows by name need none. */
   settings() {
     return this.preview && this.given && this.kind ? KINDS[this.kind].settings(this.roles) : {};
   }
@@ -105,6 +106,13 @@ export class ColumnChoice {
     );
     list.value = value;
     return make("label", {}, title, list);
+  }
+
+  confirm() {
+    this.given = true;
+    this.draw();
+    this.element.querySelector("select").focus();
+    this.changed();
   }
 
   draw() {
@@ -173,6 +181,9 @@ export class ColumnChoice {
         { className: "roles", hidden: !this.kinds.length },
         this.list("Each row has", kinds, this.kind, (kind) => this.choose(kind)),
         ...lists,
+        this.guessed && !this.given
+          ? make("button", { type: "button", textContent: "Use these columns", onclick: () => this.confirm() })
+          : "",
       ),
     );
   }

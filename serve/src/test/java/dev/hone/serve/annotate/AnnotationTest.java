@@ -16,6 +16,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.ColumnSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +52,7 @@ class AnnotationTest {
     }
 
     private Dataset rows(String file, DataKind kind) {
-        return Dataset.read(List.of(out().resolve(file).toString()), ReadOptions.defaults().withKind(kind));
+        return DatasetReader.read(List.of(out().resolve(file).toString()), ReadOptions.defaults().withKind(kind));
     }
 
     @Test
@@ -78,7 +79,7 @@ class AnnotationTest {
                     server.post("/annotate/judge", judgement(open, "Ada", "scores", List.of(1))).path("item").isNull())
                     .isTrue();
         }
-        assertThat(Dataset.read(List.of(feedback.toString()), ReadOptions.defaults()).samples())
+        assertThat(DatasetReader.read(List.of(feedback.toString()), ReadOptions.defaults()).samples())
                 .map(sample -> sample.answers().getFirst().text()).containsExactly("right", "unrated");
     }
 

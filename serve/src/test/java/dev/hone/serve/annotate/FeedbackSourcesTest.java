@@ -16,6 +16,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +81,7 @@ class FeedbackSourcesTest {
     }
 
     private static Dataset read(Path source, DataKind kind) {
-        return Dataset.read(List.of(source.toString()), ReadOptions.defaults().withKind(kind));
+        return DatasetReader.read(List.of(source.toString()), ReadOptions.defaults().withKind(kind));
     }
 
     @ParameterizedTest
@@ -131,8 +132,9 @@ class FeedbackSourcesTest {
         Dataset rows = read(folder, DataKind.DEMONSTRATIONS);
         assertThat(rows.samples()).map(row -> row.answers().getFirst().text()).containsExactly("Ask [email]",
                 "At [email]");
-        assertThat(rows.schema().feedback()).contains("14 judgements read, 9 combined with an earlier one, 12 unused;"
+        assertThat(rows.mapping().feedback()).contains("14 judgements read, 9 combined with an earlier one, 12 unused;"
                 + " 1 answer with contradictory judgements, 2 changed by the redactor");
-        assertThat(rows.schema().warnings()).singleElement().asString().contains("the redactor changed 2 good answers");
+        assertThat(rows.mapping().warnings()).singleElement().asString()
+                .contains("the redactor changed 2 good answers");
     }
 }

@@ -102,7 +102,7 @@ class BootVersionsTest {
             Stream.of(hone.getManifest().getMainAttributes().getValue("Class-Path").split(" "))
                     .forEach(name -> artifacts.add(artifact(name)));
         }
-        assertThat(classPath.stream().map(BootVersionsTest::artifact)).contains("duckdb_jdbc", "icu4j", "mkl");
+        assertThat(classPath.stream().map(BootVersionsTest::artifact)).contains("duckdb_jdbc", "commons-csv", "mkl");
         assertThat(classPath).anyMatch(jar -> jar.endsWith("spring-boot-" + boot + ".jar"));
         List<String> missing = new ArrayList<>();
         try (Linkage linkage = new Linkage(classPath)) {
@@ -137,7 +137,7 @@ class BootVersionsTest {
         try (JarFile content = new JarFile(jar.toFile())) {
             assertThat(content.stream().map(JarEntry::getName)).noneMatch(
                     name -> name.matches(
-                            "BOOT-INF/lib/(hone-(train|reward|cli|serve)|duckdb|extjwnl|icu4j|fastexcel|zstd|mkl).*"));
+                            "BOOT-INF/lib/(hone-(train|reward|cli|serve)|duckdb|extjwnl|commons-csv|fastexcel|zstd|mkl).*"));
         }
 
         List<String> java = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));

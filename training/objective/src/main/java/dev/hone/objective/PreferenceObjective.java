@@ -17,4 +17,7 @@ public interface PreferenceObjective extends Objective<PairInputs> {
                 .mean("rewards/accuracies", chosen.gt(rejected)).mean("logps/chosen", logProbs(inputs.chosen()))
                 .mean("logps/rejected", logProbs(inputs.rejected()));
     }
+
+    /** Whether the loss also raises the likelihood of the chosen completion by itself. */
+    default boolean imitatesChosen() { return false; }
 }

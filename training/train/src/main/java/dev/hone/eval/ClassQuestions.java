@@ -1,19 +1,19 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RowTexts;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.classes.ClassResults;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.data.PromptRow;
@@ -56,11 +56,7 @@ final class ClassQuestions {
             }
             rows.add(question(rows.size(), sample, columns.get().label().isEmpty() ? "" : answer(labels), classifier));
         }
-        List<String> warnings = new ArrayList<>();
-        if (read.skipped().rows() > 0) {
-            warnings.add(
-                    read.skipped().rows() + " rows were skipped; the first: " + read.skipped().examples().getFirst());
-        }
+        List<String> warnings = new ArrayList<>(read.skipped().warning().stream().toList());
         if (!unknown.isEmpty()) {
             warnings.add("rows count as wrong if the model lacks their class, such as "
                     + unknown.stream().limit(5).toList());

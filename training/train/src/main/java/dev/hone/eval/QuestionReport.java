@@ -12,6 +12,7 @@ import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.RowGroups;
@@ -93,7 +94,7 @@ final class QuestionReport {
         ReadOptions asked = data.promptOptions();
         for (Columns columns : List.of(asked.columns(), Columns.detected())) {
             try {
-                Dataset rows = Dataset.read(List.of(file.toString()),
+                Dataset rows = DatasetReader.read(List.of(file.toString()),
                         data.forModel(new ReadOptions(columns, asked.dialogueFormat(), true, asked.kind()),
                                 text.modelText()));
                 for (Sample row : data.withInstructions(rows, text.template()).samples()) {

@@ -36,7 +36,7 @@ public final class TrainingQuestions {
                 "max_completion_length", questions.evalMaxCompletionLength(), "train_data", settings.data().inputs()));
         all.putAll(Map.of("chat_template", settings.data().chatTemplate(), "chat_template_kwargs",
                 settings.data().chatTemplateKwargs(), "system_prompt", settings.data().systemPrompt(),
-                "max_length", settings.data().maxLength()));
+                "max_length", settings.data().window(settings.text())));
         if (judged) {
             questions.evalJudge().ifPresent(folder -> all.put("judge", folder.toString()));
             all.putAll(Map.of("before", settings.model().model().toString(), "judge_url", questions.evalJudgeUrl(),

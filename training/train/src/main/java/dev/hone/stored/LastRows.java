@@ -1,9 +1,9 @@
 package dev.hone.stored;
 
 import module java.base;
-import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.ClassColumns;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.SplitRule;
 

@@ -1,12 +1,12 @@
 package dev.hone.stored;
 
 import module java.base;
-import dev.hone.objective.registry.Supervision;
-import dev.hone.model.backbone.Backbone;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.io.Notice;
 import dev.hone.model.StoredManifest;
+import dev.hone.model.backbone.Backbone;
+import dev.hone.objective.registry.Supervision;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.FileDigest;
@@ -66,6 +66,10 @@ public final class StoredIdentity {
         this.json = CheckpointJson.read(checkpoint.file(Checkpoint.RUN), ObjectNode.class,
                 checkpoint.folder().resolve(Checkpoint.RUN));
         if (checkpoint.format() == FirstFormat.FORMAT) { FirstFormat.convertRun(json); }
+        for (String key : DataSettings.MAPPING) { // they were settings of the method
+            Optional.ofNullable(json.withObjectProperty("settings").remove(key))
+                    .ifPresent(value -> json.withObjectProperty("data").set(key, value));
+        }
     }
 
     /** With today's keys. */

@@ -8,8 +8,8 @@ import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.testkit.Clone;
 import dev.hone.text.Message;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -50,7 +50,8 @@ class ExampleSettingsTest {
     void supervisedTrainingReadsTheFirstReference(@TempDir Path folder) throws IOException {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"),
                 "{\"prompt\": \"Who rows?\", \"references\": [\"the crew\", \"we\"]}");
-        assertThat(Dataset.read(List.of(rows.toString()), training("sft", "supervised").data().readOptions()).samples())
+        assertThat(DatasetReader.read(List.of(rows.toString()), training("sft", "supervised").data().readOptions())
+                .samples())
                 .containsExactly(Sample.dialogue(Message.user("Who rows?"), Message.assistant("the crew")));
     }
 

@@ -16,6 +16,7 @@ import dev.hone.tensor.autograd.Activation;
  * constant if no existing one fits.
  */
 public final class Families {
+    private static final int ENDLESS = 1 << 20;
     private static final Map<String, Function<HubConfig, Family>> DECODERS = new TreeMap<>(Map.ofEntries(
             decoder("llama", "Llama", TensorNames.LLAMA, Families::llama),
             decoder("mistral", "Mistral", TensorNames.LLAMA, spec -> {
@@ -231,17 +232,33 @@ public final class Families {
      * @param wanted the requested length, returned if the model supports it
      */
     public static int window(Path folder, int wanted) {
-        if (!Files.isRegularFile(folder.resolve("config.json"))) { return wanted; }
-        HubConfig config = HubConfig.read(folder);
-        String type = config.text("model_type").orElse("");
-        if (!DECODERS.containsKey(type) && !ENCODERS.containsKey(type)) { return wanted; }
-        ModelSpec spec = of(config).spec().apply(config);
+        Optional<HubConfig> known = known(folder);
+        if (known.isEmpty()) { return wanted; }
+        String type = known.get().modelType();
+        ModelSpec spec = of(known.get()).spec().apply(known.get());
         if (!spec.embedding().learnedPositions() && !ENCODERS.containsKey(type)) { return wanted; }
         int window = Math.min(wanted, spec.size().positions() - spec.embedding().firstPosition());
         Path tokenizer = folder.resolve("tokenizer_config.json");
         if (!ENCODERS.containsKey(type) || !Files.isRegularFile(tokenizer)) { return window; }
         // transformers writes a huge number if there is no limit
         return (int) Math.min(window, Math.max(2, HubConfig.readFile(tokenizer).number("model_max_length", window)));
+    }
+
+    /** The tokens that the model in a folder was built for; {@link #ENDLESS} if it states no limit. */
+    public static int positions(Path folder) {
+        return known(folder).map(config -> of(config).spec().apply(config))
+                .map(spec -> spec.size().positions() - spec.embedding().firstPosition()).filter(count -> count > 0)
+                .map(count -> Math.min(count, ENDLESS)).orElse(ENDLESS);
+    }
+
+    public static boolean isEncoder(Path folder) {
+        return known(folder).filter(config -> ENCODERS.containsKey(config.modelType())).isPresent();
+    }
+
+    private static Optional<HubConfig> known(Path folder) {
+        return Optional.of(folder).filter(_ -> Files.isRegularFile(folder.resolve("config.json"))).map(HubConfig::read)
+                .filter(config -> config.text("model_type")
+                        .filter(type -> DECODERS.containsKey(type) || ENCODERS.containsKey(type)).isPresent());
     }
 
     /** Throws an exception if the family of the model folder is not supported. */

@@ -15,6 +15,7 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
@@ -62,9 +63,11 @@ public record VisionFixture(Path folder) {
             Files.write(file, dialogues.valueStream()
                     .map(row -> ((ObjectNode) row).retain("prompt", "images", "chosen", "rejected").toString())
                     .toList());
-            Dataset rows = Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES)
-                    .withImages(new ImageOptions(ImageOptions.Sources.ANY, Optional.of(folder.resolve("images")),
-                            processor().marker(), List.of())));
+            Dataset rows = DatasetReader.read(List.of(file.toString()),
+                    ReadOptions.defaults().withKind(DataKind.PREFERENCES)
+                            .withImages(
+                                    new ImageOptions(ImageOptions.Sources.ANY, Optional.of(folder.resolve("images")),
+                                            processor().marker(), List.of())));
             Files.delete(file);
             Iterator<Example> encoded = ExampleEncoder.of(tokenizer(), Optional.of(template()), EncodeOptions.of(4096))
                     .encode(rows, DataKind.PREFERENCES).examples().iterator();

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.data.rating.Rating;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
 public final class AnswerChoice {
@@ -16,7 +17,7 @@ public final class AnswerChoice {
 
     private AnswerChoice(Dataset before) {
         this.before = before;
-        this.isBad = before.schema().scale().<DoublePredicate>map(scale -> scale::isBad).orElse(_ -> false);
+        this.isBad = before.mapping().scale().<DoublePredicate>map(scale -> scale::isBad).orElse(_ -> false);
     }
 
     /**
@@ -157,20 +158,43 @@ public final class AnswerChoice {
     private void addPair(Sample list, int chosen, int rejected, OptionalDouble margin) {
         Sample pair = Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
                 Optional.empty());
-        boolean bad = isUnsafe(list, chosen)
-                || !list.numbers(Label.SCORE).isEmpty() && isBad.test(list.numbers(Label.SCORE).get(chosen));
+        boolean bad = !list.numbers(Label.SCORE).isEmpty() && isBad.test(list.numbers(Label.SCORE).get(chosen));
         add(list, bad ? notImitated(pair) : pair);
+    }
+
+    /**
+     * Lets the safe one of two answers win, whatever people have preferred.
+     *
+     * @param keepsUnsafe whether two unsafe answers stay, because each counts as bad
+     * @return empty if no answer is safe
+     */
+    public static Optional<Sample> safeFirst(Sample row, boolean keepsUnsafe) {
+        List<Double> safe = row.numbers(Label.SAFE);
+        if (!safe.contains(0.0)) { return Optional.of(row); }
+        if (!safe.contains(1.0)) { return Optional.of(row).filter(_ -> keepsUnsafe); }
+        int best = safe.indexOf(1.0);
+        List<Double> places = row.numbers(Label.SCORE).isEmpty() ? row.numbers(Label.PLACE) : places(row);
+        if (places.get(best) < places.get(1 - best)) { return Optional.of(row); }
+        Sample pair = Sample.pair(row.prompt(), row.answers().get(best), row.answers().get(1 - best));
+        return Optional.of(withSafety(pair, false, true).at(row.origin(), row.fields()));
+    }
+
+    /** The pairs whose chosen answer may be imitated. A guessed mean does not make an answer bad. */
+    public static Dataset imitable(Dataset pairs) {
+        if (pairs.mapping().scale().filter(scale -> scale.source() == Rating.Source.MEAN).isPresent()) { return pairs; }
+        AnswerChoice choice = new AnswerChoice(pairs);
+        for (Sample pair : pairs.samples()) {
+            if (pair.numbers(Label.DESIRABLE).isEmpty()) {
+                choice.samples.add(pair);
+            } else {
+                choice.skipped.add(pair.origin() + ": even the better answer is bad, and this method would imitate it");
+            }
+        }
+        return choice.made();
     }
 
     static boolean isUnsafe(Sample row, int answer) {
         return !row.numbers(Label.SAFE).isEmpty() && !row.is(Label.SAFE, answer);
-    }
-
-    /** Whether the best of some compared answers is marked as unsafe. */
-    static boolean prefersUnsafe(Sample row) {
-        if (row.numbers(Label.SAFE).isEmpty()) { return false; }
-        List<Double> places = row.numbers(Label.SCORE).isEmpty() ? row.numbers(Label.PLACE) : places(row);
-        return Collections.frequency(places, 0.0) == 1 && isUnsafe(row, places.indexOf(0.0));
     }
 
     /** A pair of safe answers does not change. */
@@ -192,14 +216,12 @@ public final class AnswerChoice {
     private void add(Sample source, Sample sample) { samples.add(sample.at(source.origin(), source.fields())); }
 
     private void skipTie(Sample list) {
-        skipped.add(list.origin() + ": all " + list.answers().size()
-                + " answers have the same rank");
+        skipped.add(list.origin() + ": all " + list.answers().size() + " answers have the same rank");
     }
 
     private static DataException unfit(Sample sample, String wanted) {
         return new DataException(sample.origin() + ": found " + sample.describe() + ", which cannot be converted"
-                + " to " + wanted
-                + ": expected data that compares answers to one prompt");
+                + " to " + wanted + ": expected data that compares answers to one prompt");
     }
 
     private Dataset made() {
@@ -208,7 +230,7 @@ public final class AnswerChoice {
             throw new DataException("all " + before.size() + " samples were skipped; the first: "
                     + examples.getFirst());
         }
-        return new Dataset(samples, before.schema(),
+        return new Dataset(samples, before.mapping(),
                 new Dataset.Skipped(before.skipped().rows() + skipped.size(), examples));
     }
 }

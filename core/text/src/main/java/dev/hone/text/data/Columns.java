@@ -16,37 +16,42 @@ import tools.jackson.databind.node.ObjectNode;
  * @param parts columns of labelled data, by part: {@code chosen → better_answer}. In both maps, a prompt can have
  *         several columns, which are joined: {@code prompt → context+question}
  * @param system column with the system prompt of each row; can be empty
+ * @param meanings of the values of judgements; see {@link dev.hone.text.data.rating.Meanings}
+ * @param ignored columns that get no role
  */
-public record Columns(Map<String, String> demonstrations, Map<String, String> parts, String system) {
+public record Columns(Map<String, String> demonstrations, Map<String, String> parts, String system,
+        Map<String, String> meanings, List<String> ignored) {
     /** Parts of labelled rows whose columns can be named. */
     public static final List<String> PARTS = List.of("prompt", "system", "tools", "history", "chosen", "rejected",
             "margin", "reference", "completion", "label", "answers", "scores", "ranks", "best", "score", "prefix",
             "steps", "labels", "first", "second", "better", "safer", "first_better", "first_safer", "first_safe",
-            "second_safe");
+            "second_safe", "status", "conversation", "turn");
+    /** The parts that judge answers. */
+    public static final List<String> JUDGEMENTS = List.of("label", "score", "scores", "ranks", "best", "better");
+    /** The parts that rows of any shape can have. */
+    private static final List<String> FURTHER = List.of("status", "conversation", "turn");
     /** Precedes the name of a column in the key of its scale, which is kept among the parts. */
     private static final String SCALE = "scale of ";
 
     /**
-     * Columns of demonstrations; an empty name means that the column is detected. The shape follows from the names that
-     * are given: {@code text}, {@code messages}, or {@code prompt} and {@code completion}.
+     * The columns in the settings. An empty name means that the column is detected.
+     *
+     * @param roles the setting {@code columns}; its prompt and completion precede the other ones
      */
-    public Columns(String text, String messages, String prompt, String completion, String system) {
-        this(demonstrations(text, messages, prompt, completion), Map.of(), system);
-    }
-
-    private static Map<String, String> demonstrations(String text, String messages, String prompt, String completion) {
-        if (prompt.isEmpty() != completion.isEmpty()) {
-            throw new DataException("only the " + (prompt.isEmpty() ? "completion" : "prompt")
-                    + " column is named: expected both prompt and completion");
-        }
-        if (Stream.of(text, messages, prompt).filter(name -> !name.isEmpty()).count() > 1) {
+    public static Columns of(String text, String messages, String prompt, String completion,
+            Map<String, String> roles) {
+        Map<String, String> parts = new TreeMap<>(Map.of("prompt", prompt, "completion", completion));
+        parts.values().removeIf(String::isEmpty);
+        parts.putAll(roles);
+        String system = Objects.requireNonNullElse(parts.remove("system"), "");
+        Map<String, String> demonstrations = new TreeMap<>(Map.of("text", text, "messages", messages, "prompt",
+                parts.getOrDefault("prompt", ""), "completion", parts.getOrDefault("completion", "")));
+        demonstrations.values().removeIf(String::isEmpty);
+        if (Stream.of("text", "messages", "prompt").filter(demonstrations::containsKey).count() > 1) {
             throw new DataException("columns for several shapes are named (text: " + text + ", messages: " + messages
-                    + ", prompt: " + prompt + "): name those of one shape");
+                    + ", prompt: " + demonstrations.getOrDefault("prompt", "") + "): name those of one shape");
         }
-        Map<String, String> named = new HashMap<>(
-                Map.of("text", text, "messages", messages, "prompt", prompt, "completion", completion));
-        named.values().removeIf(String::isEmpty);
-        return named;
+        return new Columns(demonstrations, parts, system, Map.of(), List.of());
     }
 
     /** All columns are detected. */
@@ -55,15 +60,56 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     /**
      * Columns of labelled data, by part: prompt, chosen, rejected, margin, completion, label, answers, scores, score, …
      */
-    public static Columns ofParts(Map<String, String> parts) { return new Columns(Map.of(), parts, ""); }
+    public static Columns ofParts(Map<String, String> parts) {
+        return new Columns(Map.of(), parts, "", Map.of(), List.of());
+    }
 
-    public Columns withSystem(String column) { return new Columns(demonstrations, parts, column); }
+    /** For labelled data and prompts, which have no shape of demonstrations. */
+    public Columns asParts() { return new Columns(Map.of(), parts, system, meanings, ignored); }
+
+    private Columns withSystem(String column) { return new Columns(demonstrations, parts, column, meanings, ignored); }
+
+    public Columns withMeanings(Map<String, String> more) {
+        return new Columns(demonstrations, parts, system, more, ignored);
+    }
+
+    public Columns ignoring(List<String> more) {
+        return new Columns(demonstrations, parts, system, meanings,
+                Stream.concat(ignored.stream(), more.stream()).toList());
+    }
+
+    /** Adds roles that the user has left open. */
+    public Columns withRoles(Map<String, String> more) {
+        Map<String, String> all = new TreeMap<>(more);
+        all.putAll(parts);
+        return new Columns(demonstrations, all, system, meanings, ignored);
+    }
+
+    /** Replaces the roles. The part {@code text} is the column of whole texts. */
+    public Columns withOnly(Map<String, String> roles) {
+        Map<String, String> all = new TreeMap<>(roles);
+        String text = Objects.requireNonNullElse(all.remove("text"), "");
+        all.putAll(further());
+        return of(text, "", "", "", all).withSystem(system).withScales(scales()).withMeanings(meanings)
+                .ignoring(ignored);
+    }
+
+    /** For a classifier: its text, the first text of a pair, and its label. */
+    public Columns ofTexts(Map<String, String> roles) {
+        Map<String, String> texts = new TreeMap<>(roles);
+        Map<String, String> others = further();
+        Optional.ofNullable(texts.remove("label")).ifPresent(label -> others.put("label", label));
+        return new Columns(texts, others, "", meanings, ignored);
+    }
+
+    /** Whether the user has named the column that judges the answers. */
+    public boolean namesJudgement() { return JUDGEMENTS.stream().anyMatch(parts::containsKey); }
 
     /** Adds the values of the setting {@code rating_scale}, by column. */
     public Columns withScales(Map<String, String> scales) {
         Map<String, String> all = new TreeMap<>(parts);
         scales.forEach((column, scale) -> all.put(SCALE + column, scale));
-        return new Columns(demonstrations, all, system);
+        return new Columns(demonstrations, all, system, meanings, ignored);
     }
 
     Map<String, String> scales() {
@@ -71,11 +117,18 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
                 .collect(Collectors.toMap(part -> part.getKey().substring(SCALE.length()), Map.Entry::getValue));
     }
 
-    /** The parts without the scales. */
+    /** The parts that determine the shape of the rows. */
     public Map<String, String> roles() {
         Map<String, String> roles = new LinkedHashMap<>(parts);
-        roles.keySet().removeIf(part -> part.startsWith(SCALE));
+        roles.keySet().removeIf(part -> part.startsWith(SCALE) || FURTHER.contains(part));
         return roles;
+    }
+
+    /** The columns with the status of a row, its conversation, and its judged turn. */
+    public Map<String, String> further() {
+        Map<String, String> further = new TreeMap<>(parts);
+        further.keySet().retainAll(FURTHER);
+        return further;
     }
 
     /** Whether a column of this name would be read as a part of a preference pair or of its prompt. */
@@ -88,7 +141,8 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
 
     /** All names that the user has given. */
     Set<String> names() {
-        return Stream.of(demonstrations.values(), roles().values(), List.of(system)).flatMap(Collection::stream)
+        return Stream.of(demonstrations.values(), roles().values(), further().values(), List.of(system))
+                .flatMap(Collection::stream)
                 .flatMap(name -> Stream.concat(Stream.of(name), Arrays.stream(name.split("\\+")).map(String::strip)))
                 .filter(name -> !name.isEmpty()).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -101,7 +155,7 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     }
 
     /** Adds a column to a row for each name that refers to a nested field or is spelled differently in the row. */
-    static Row resolved(Row row, Collection<String> names) {
+    public static Row resolved(Row row, Collection<String> names) {
         for (String name : names) {
             if (row.fields().has(name)) { continue; }
             JsonNode value = value(row.fields(), name);

@@ -1,9 +1,6 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.text.data.file.DataFiles;
-import dev.hone.text.data.file.FeedbackForm;
-import dev.hone.text.data.file.RowReader;
 
 /** The kind of data that a method needs, which determines how columns are interpreted. */
 public enum DataKind {
@@ -39,20 +36,15 @@ public enum DataKind {
     public List<Shape> shapes() { return shapes; }
 
     /** Whether single rated answers become pairs for this kind. */
-    boolean compares() { return this == PREFERENCES || this == RANKED; }
-
-    /** Opens a file for rows of this kind. */
-    RowReader open(Path file) {
-        boolean judged = compares() || this == JUDGED || this == SAFETY;
-        return DataFiles.open(file, this == RANKED,
-                judged ? FeedbackForm.REPLY_JUDGEMENTS : FeedbackForm.DEMONSTRATIONS);
-    }
+    public boolean compares() { return this == PREFERENCES || this == RANKED; }
 
     /** The main kind of a shape. */
-    static DataKind of(Shape shape) {
+    public static DataKind of(Shape shape) {
         return Arrays.stream(values()).filter(kind -> kind.shapes.contains(shape)
                 && (kind == DEMONSTRATIONS) == shape.demonstrates()).findFirst().orElseThrow();
     }
 
-    String examples() { return shapes.stream().map(Shape::example).collect(Collectors.joining("\n  ", "\n  ", "")); }
+    public String examples() {
+        return shapes.stream().map(Shape::example).collect(Collectors.joining("\n  ", "\n  ", ""));
+    }
 }

@@ -67,7 +67,7 @@ public enum DialogueFormat {
      *
      * @param columns columns to train on
      */
-    static DialogueFormat in(Collection<Row> rows, Collection<String> columns) {
+    public static DialogueFormat in(Collection<Row> rows, Collection<String> columns) {
         return Stream.of(HH, HASHES).filter(format -> columns.stream().anyMatch(column -> {
             List<String> texts = texts(rows, column).toList();
             return !texts.isEmpty() && 2 * texts.stream().filter(format::begins).count() > texts.size();
@@ -75,7 +75,7 @@ public enum DialogueFormat {
     }
 
     /** A warning for rows with markers in a column in which most rows have none. */
-    static Optional<String> warning(Collection<Row> rows, Collection<String> columns) {
+    public static Optional<String> warning(Collection<Row> rows, Collection<String> columns) {
         return Stream.of(HH, HASHES).flatMap(format -> columns.stream().flatMap(column -> {
             long found = texts(rows, column).filter(format::begins).count();
             return found == 0 || in(rows, columns) != NONE

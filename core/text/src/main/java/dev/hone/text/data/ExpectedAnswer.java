@@ -154,7 +154,7 @@ public final class ExpectedAnswer {
     }
 
     private static Optional<List<String>> alternatives(JsonNode value) {
-        if (value.path("value").isString() && SampledColumns.isTexts(value.path("aliases"))) {
+        if (value.path("value").isString() && Cells.isTexts(value.path("aliases"))) {
             return Optional.of(Stream.concat(Stream.of(value.path("value")), value.path("aliases").valueStream())
                     .map(JsonNode::stringValue).distinct().toList());
         }

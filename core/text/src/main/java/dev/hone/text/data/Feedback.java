@@ -4,11 +4,9 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.Range;
 import dev.hone.text.data.rating.Rating;
-import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.SerializationFeature;
 
 /**
@@ -19,8 +17,6 @@ public final class Feedback {
     /** The advice if all answers are good. */
     public static final String ONLY_GOOD = "Good answers alone can be imitated, with hone sft; other methods also need"
             + " bad ones";
-    /** The beginning of a warning that does not concern a run with a cost model. */
-    public static final String PREFERS_UNSAFE = "the preferred answer is marked unsafe in ";
     /** The advice if all answers are bad. */
     public static final String ONLY_BAD = "Bad answers alone do not show what to write; add good ones or corrections,"
             + " for example with hone annotate --task write";
@@ -142,15 +138,13 @@ public final class Feedback {
 
     private Optional<Sample> combined(Sample first, Tally tally) {
         boolean imitates = kind == DataKind.DEMONSTRATIONS;
-        if (tally.scale == Scale.VOTE) {
-            Sample pair = voted(first, tally);
-            // A tie can mean that both answers are bad.
-            return imitates
-                    ? Optional.of(pair.best()).filter(_ -> tally.mean() != NEUTRAL && !AnswerChoice.prefersUnsafe(pair))
-                    : Optional.of(pair);
-        }
+        if (tally.scale == Scale.VOTE) { return Optional.of(voted(first, tally)); }
         double value = rating(tally);
-        if (tally.scale == Scale.SCORE) { return Optional.of(with(first, Map.of(Label.SCORE, List.of(value)))); }
+        if (tally.scale == Scale.SCORE) {
+            return imitates
+                    ? Optional.of(with(first, Map.of())).filter(_ -> !isBad(meaning, scores).test(value))
+                    : Optional.of(with(first, Map.of(Label.SCORE, List.of(value))));
+        }
         boolean good = value > NEUTRAL;
         if (value == NEUTRAL || (good ? tally.marks.contains(Mark.TRUNCATED) : imitates)) { return Optional.empty(); }
         return Optional.of(with(first, imitates ? Map.of() : Map.of(Label.DESIRABLE, List.of(good ? 1.0 : 0.0))));
@@ -272,7 +266,7 @@ public final class Feedback {
      */
     public record Choice(List<Sample> pairs, List<Sample> preferred, BitSet unpaired, BitSet unused, BitSet bad) {}
 
-    /** @param rated answers with a label or a score, as {@link Dataset#read} has combined them */
+    /** @param rated answers with a label or a score, after equal ones were combined */
     public static Choice choose(List<Sample> rated, Optional<Rating> scale) {
         DoublePredicate badScore = isBad(scale,
                 rated.stream().filter(row -> !isThumb(row)).mapToDouble(Feedback::value).summaryStatistics());
@@ -360,47 +354,18 @@ public final class Feedback {
     }
 
     /**
-     * Checks that all rows may be imitated, although the user has not asked for SFT.
-     *
-     * @throws DataException if an unused column seems to judge the answers
-     */
-    public static void requireUnjudged(List<String> files, Schema schema) {
-        Optional<String> column = schema.unused().stream().filter(RatingNames::isJudgement).findFirst();
-        if (column.isEmpty() || schema.shape() == Shape.TEXT) { return; }
-        throw new DataException(String.join(", ", files) + ": "
-                + unclear(column.get()) + ". To train on all answers, also on bad ones, use hone sft");
-    }
-
-    /**
      * Checks that some answer may be imitated, if Hone has chosen a method for people's scores.
      *
      * @throws DataException if all answers are bad
      */
     public static void requireGood(List<String> files, Dataset scored) {
-        if (scored.schema().feedback().isEmpty()) { return; }
+        if (scored.mapping().feedback().isEmpty()) { return; }
         DoubleSummaryStatistics scores = scored.samples().stream().mapToDouble(Feedback::value).summaryStatistics();
-        Optional<Rating> scale = scored.schema().scale();
+        Optional<Rating> scale = scored.mapping().scale();
         if (isBad(scale, scores).test(scores.getMax())) {
             throw new DataException(String.join(", ", files) + ": all answers are bad"
                     + scale.map(rating -> ", because " + rating.describe()).orElse("") + ". " + ONLY_BAD
                     + ". To learn from the differences, use hone ilql");
         }
-    }
-
-    /** Names the flags that give a column its meaning. */
-    static String unclear(String column) {
-        if (RatingNames.isCorrection(column)) {
-            return String.format(Locale.ROOT, "the column %s seems to correct the answers, but no column rates them."
-                    + " Add a column rating with good or bad for the rows without a correction", column);
-        }
-        if (RatingNames.marksFaults(column)) {
-            return String.format(Locale.ROOT,
-                    "the column %s seems to mark answers as good or bad. If true means bad, set --columns label=%2$s"
-                            + " --rating_scale %2$s=true..false; if it means good, write false..true",
-                    column, ColumnNames.forShell(column));
-        }
-        return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
-                + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"
-                + " lower one is", column, ColumnNames.forShell(column));
     }
 }

@@ -1,21 +1,26 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.text.data.file.ToolExports;
+import dev.hone.text.data.rating.Meanings;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Combines rows that are single messages: replies become message trees, as published by Open-Assistant, and the turns
- * of a conversation become a dialogue. Rows of a group must follow each other. {@link ToolExports} gets the others.
+ * The rows of a file, in the same form for all formats. Rows that are single messages are combined: replies become
+ * message trees, as published by Open-Assistant, and the turns of a conversation become a dialogue. Rows of a group must
+ * follow each other. {@link ToolExports} gets the others.
  */
-final class GroupedRows {
+public final class GroupedRows implements AutoCloseable {
     private static final List<String> CONVERSATIONS = List.of("conversation_id", "dialogue_id", "dialog_id", "chat_id",
             "session_id", "thread_id");
     /** The names under which a turn has its parts, by the names in a log. */
@@ -32,9 +37,67 @@ final class GroupedRows {
     /** The first row of the next group. */
     private @Nullable Row next;
 
-    GroupedRows(RowReader rows) { this.rows = rows; }
+    private final ReadOptions options;
+    private final Set<String> named;
+    private final Meanings meanings;
 
-    Optional<Row> next() {
+    public GroupedRows(Path file, ReadOptions options, ReadMode mode) {
+        DataKind kind = options.kind();
+        FeedbackForm form = mode == ReadMode.ANY_KIND ? FeedbackForm.RECORDS : switch (kind) {
+            case DEMONSTRATIONS -> mode.combines() ? FeedbackForm.JUDGEMENTS : FeedbackForm.DEMONSTRATIONS;
+            case PREFERENCES, RANKED, JUDGED, SAFETY -> FeedbackForm.REPLY_JUDGEMENTS;
+            default -> FeedbackForm.DEMONSTRATIONS;
+        };
+        this.options = options;
+        this.named = new TreeSet<>(options.columns().names());
+        named.addAll(options.images().columns());
+        this.meanings = new Meanings(options.columns().meanings());
+        this.rows = DataFiles.open(file, kind == DataKind.RANKED, form);
+    }
+
+    /** At most this many rows from the beginning. */
+    public List<Row> first(int count, Consumer<BadRowException> skip) {
+        List<Row> first = Stream.generate(() -> next(skip)).limit(count).takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow).toList();
+        if (first.size() == count) { options.columns().expectRatings(first.getLast()); }
+        return first;
+    }
+
+    /** The next readable row, with the names and the meanings that the user has given. */
+    public Optional<Row> next(Consumer<BadRowException> skip) {
+        while (true) {
+            try {
+                return grouped().map(row -> meanings.apply(unpacked(Columns.resolved(row, named))));
+            } catch (BadRowException problem) {
+                skip.accept(problem);
+            }
+        }
+    }
+
+    /** Parses the cells that have turns as JSON or Python, and those with other lists in a column for lists. */
+    private Row unpacked(Row row) {
+        for (Map.Entry<String, JsonNode> cell : row.fields().properties()) {
+            JsonNode value = JsonText.unpacked(cell.getValue());
+            if (value != cell.getValue() && (TurnReader.hasRoles(value) || takesLists(cell.getKey(), value))) {
+                cell.setValue(value);
+            }
+        }
+        return row;
+    }
+
+    private boolean takesLists(String column, JsonNode value) {
+        return Part.HISTORY.isNamed(column)
+                || Part.english(column).matches("instances|contexts|passages|documents|prefix")
+                || Part.MESSAGES.isNamed(column) && Cells.isDialogue(value)
+                || options.kind() != DataKind.PROMPTS && Part.ANSWERS.isNamed(column)
+                        && !Part.english(column).equals("output")
+                        && (value.isArray() ? value.valueStream() : Stream.of(value))
+                                .allMatch(each -> !each.isObject() || Cells.isSpeech(each));
+    }
+
+    @Override public void close() { rows.close(); }
+
+    private Optional<Row> grouped() {
         if (!converted.isEmpty()) { return Optional.of(converted.removeFirst()); }
         Row first = next;
         next = null;
@@ -103,7 +166,7 @@ final class GroupedRows {
         index(root, messages);
         for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) {
             ObjectNode message = message(row.get().fields());
-            if (!isMessage(row.get()) || !message.hasNonNull("parent_id")) {
+            if (!isMessage(row.get()) || message.path("parent_id").asString("").isEmpty()) {
                 next = row.get();
                 break;
             }

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
  * Finds the columns of a file that hold images: those that the user names, else {@code images} or {@code image}, else a
  * column whose values are images.
  */
-final class ImageColumns {
+public final class ImageColumns {
     static final List<String> USUAL = List.of("images", "image");
     /** The keys under which an object has its image. */
     static final List<String> SOURCES = List.of("bytes", "base64", "image", "image_url", "url", "path");
@@ -132,11 +132,24 @@ final class ImageColumns {
                                 + " texts: expected one of " + schema.unused());
             }
         }
-        if (options.marker().isEmpty()) { return schema; }
-        return schema.using(List.copyOf(used)).warning(candidates.stream().filter(column -> !used.contains(column))
+        return options.marker().isEmpty() ? schema : schema.using(used);
+    }
+
+    /** A warning for each column that seems to have images, but was not read. */
+    List<String> unread() {
+        return candidates.stream().filter(column -> !used.contains(column) && !options.marker().isEmpty())
                 .map(column -> "the column " + column + " seems to have images, which the model does not get: to use"
                         + " them, name all columns with images in image_field, and their folder in image_folder")
-                .toList());
+                .toList();
+    }
+
+    /** Whether a row has a column or a part that is named like an image, or the name of such a file. */
+    public static boolean mayHaveImages(Row row) {
+        return row.fields().findValuesAsString("type").stream().anyMatch(type -> type.contains("image"))
+                || row.fields().propertyStream()
+                        .anyMatch(cell -> NAME.matcher(ColumnNames.normal(cell.getKey())).matches()
+                                || FILE.matcher(text(source(cell.getValue()))).matches()
+                                || isEmbedded(cell.getValue()));
     }
 
     /** The images in a column: one, a list, or a list as text in a cell. */

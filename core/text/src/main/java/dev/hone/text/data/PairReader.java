@@ -68,10 +68,7 @@ final class PairReader extends PassageReader {
 
     /** Whether separate columns have the prompt; they are ignored if the answers are dialogues that include it. */
     private boolean hasPrompt(JsonNode chosen) {
-        if (schema.prompt().stream().noneMatch(row.fields()::hasNonNull)
-                || schema.notes().contains(Schema.Note.WHOLE)) {
-            return false;
-        }
+        if (schema.prompt().isEmpty() || lacksPrompt() || schema.notes().contains(Schema.Note.WHOLE)) { return false; }
         if (!isTurns(chosen)) { return true; }
         List<Message> answer = turns(chosenField);
         if (answer.getFirst().role() == Role.ASSISTANT) { return true; }

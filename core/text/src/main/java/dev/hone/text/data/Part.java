@@ -7,7 +7,7 @@ import dev.hone.text.data.file.ColumnNames;
  * The possible contents of a column, with the names that datasets use, the most common one first. Names are compared
  * without case; blanks and hyphens count as underscores. {@link ColumnNames} translates names in other languages.
  */
-enum Part {
+public enum Part {
     /** A complete dialogue as a list of turns. */
     MESSAGES("messages|conversations|conversation|message|dialogue|dialog|chat|turns|data"),
     /** A complete text. */
@@ -47,34 +47,19 @@ enum Part {
     /** Whether each step of a solution is correct. */
     LABELS("labels|ratings|label|rating|correct|is_correct");
 
-    /** Words that usually mark a column with training data. */
-    private static final Set<String> COUNTING = Set.of("input", "context", "system", "score", "scores", "rank", "ranks",
-            "ranking", "rating", "ratings", "reward", "rewards", "weight", "weights", "label", "labels", "tools",
-            "functions", "history", "instruction", "question", "query", "prompt", "problem", "chosen", "rejected",
-            "preferred", "winner", "margin", "document", "passage", "kto", "completion", "response", "answer", "output",
-            "messages", "conversations", "choices", "options", "reasoning", "thinking", "rationale", "images", "image",
-            "video", "audio");
-
     private final List<String> names;
 
     Part(String names) { this.names = List.of(names.split("\\|")); }
 
-    List<String> names() { return names; }
+    public List<String> names() { return names; }
 
-    boolean isNamed(String column) { return names.contains(english(column)); }
+    public boolean isNamed(String column) { return names.contains(english(column)); }
 
     /** Whether two columns are the better and the worse answer of a pair. */
-    static boolean arePair(String chosen, String rejected) {
+    public static boolean arePair(String chosen, String rejected) {
         return CHOSEN.isNamed(chosen) && REJECTED.isNamed(rejected);
     }
 
     /** The normalised name of a column, translated if it is a usual name in another language. */
-    static String english(String column) { return ColumnNames.english(ColumnNames.normal(column)); }
-
-    /** Whether the name of a column suggests training data. */
-    static boolean counts(String column) {
-        String name = english(column);
-        return !name.matches(".*(^|_)(ids?|hash|source)")
-                && Arrays.stream(name.split("_")).anyMatch(COUNTING::contains);
-    }
+    public static String english(String column) { return ColumnNames.english(ColumnNames.normal(column)); }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.ToolJson;
@@ -25,7 +26,7 @@ class PassageReader {
     }
 
     /** Whether a value is a list of turns instead of a text. */
-    static boolean isTurns(JsonNode value) { return value.isArray() || value.isObject(); }
+    static boolean isTurns(JsonNode value) { return value.isContainer() || TurnReader.isDialogue(value); }
 
     /** The column of a part. */
     String column(String part) {
@@ -40,9 +41,16 @@ class PassageReader {
 
     /** Refuses a row without a prompt among rows that have one. */
     final void requirePrompt() {
-        if (!schema.prompt().isEmpty() && schema.prompt().stream().noneMatch(row.fields()::hasNonNull)) {
-            row.required(column("prompt"));
-        }
+        if (!lacksPrompt()) { return; }
+        row.required(column("prompt"));
+        throw row.bad(column("prompt"),
+                "the cell is empty, expected a prompt. If the row above has it, repeat it here");
+    }
+
+    /** Whether the schema has columns for a prompt, and all are empty in this row. */
+    final boolean lacksPrompt() {
+        return !schema.prompt().isEmpty() && schema.prompt().stream().map(row.fields()::path)
+                .allMatch(cell -> !cell.isContainer() && cell.asString("").isBlank());
     }
 
     /**
@@ -55,14 +63,14 @@ class PassageReader {
         List<String> input = new ArrayList<>();
         for (String field : schema.prompt()) {
             JsonNode value = row.fields().path(field);
-            JsonNode text = AnswerText.of(value);
+            JsonNode text = AnswerText.written(AnswerText.of(value));
             if (value.isMissingNode() || value.isNull()) { continue; }
             boolean material = schema.prompt().size() > 1 && Part.MATERIAL.isNamed(field)
                     && !field.equals(column("prompt"));
-            if (text.isString() && !marked) {
+            if (text.isString() && !marked && !isTurns(text)) {
                 if (!text.stringValue().isBlank() || schema.prompt().size() == 1) { texts.add(text.stringValue()); }
                 if (material && !text.stringValue().isBlank()) { input.add(text.stringValue()); }
-            } else if (material && SampledColumns.isTexts(value)) {
+            } else if (material && Cells.isTexts(value)) {
                 value.forEach(passage -> texts.add(passage.stringValue()));
                 value.forEach(passage -> input.add(passage.stringValue()));
             } else {
@@ -124,7 +132,7 @@ class PassageReader {
     /** A single answer without its other fields. */
     final JsonNode one(JsonNode value, String field) {
         JsonNode content = AnswerText.written(AnswerText.of(value));
-        if (SampledColumns.isTexts(content) && content.size() > 1) {
+        if (Cells.isTexts(content) && content.size() > 1) {
             throw row.bad(field,
                     "found a list of " + content.size() + " texts, expected one answer: select one, or rename the"
                             + " column to answers with the best one first");
@@ -195,5 +203,22 @@ class PassageReader {
 
     final List<Message> turns(String field) { return turns(row.required(field), field); }
 
-    final List<Message> turns(JsonNode value, String field) { return new TurnReader(row).read(value, field); }
+    /** If a column names the judged turn, a conversation ends with that reply. */
+    final List<Message> turns(JsonNode value, String field) {
+        List<Message> turns = new TurnReader(row).read(value, field);
+        Optional<String> judged = schema.column("turn").filter(row.fields()::hasNonNull);
+        if (judged.isEmpty() || schema.prompt().contains(field)
+                || schema.column("history").equals(Optional.of(field))) {
+            return turns;
+        }
+        int[] ends = IntStream.rangeClosed(1, turns.size()).filter(end -> turns.get(end - 1).role() == Role.ASSISTANT
+                && (end == turns.size() || turns.get(end).role() == Role.USER)).toArray();
+        double turn = row.number(row.required(judged.get()), judged.get());
+        if (turn % 1 != 0 || turn < 1 || turn > ends.length) {
+            throw row.unexpected(judged.get(), row.required(judged.get()),
+                    "the number of the judged reply in " + field + ", 1 to " + ends.length + ". If the column means"
+                            + " something else, set --ignore_columns " + ColumnNames.forShell(judged.get()));
+        }
+        return turns.subList(0, ends[(int) turn - 1]);
+    }
 }

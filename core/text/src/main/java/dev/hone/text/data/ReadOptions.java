@@ -1,5 +1,6 @@
 package dev.hone.text.data;
 
+import dev.hone.text.data.file.ColumnNames;
 import module java.base;
 
 /**
@@ -29,6 +30,13 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
 
     /** Detects all columns, does not split texts, and throws an exception at the first unusable row. */
     public static ReadOptions defaults() { return new ReadOptions(Columns.detected(), DialogueFormat.NONE, false); }
+
+    /** Whether a column must get no role: the user has ignored it, or uses it to weight or describe demonstrations. */
+    public boolean hides(String column) {
+        return Stream.concat(columns.ignored().stream(), fields.stream().filter(_ -> kind == DataKind.DEMONSTRATIONS))
+                .anyMatch(name -> ColumnNames.normal(name).equals(ColumnNames.normal(column)))
+                && !columns.names().contains(column);
+    }
 
     public ReadOptions withColumns(Columns chosen) {
         return new ReadOptions(chosen, dialogueFormat, skipBadRows, kind, fields, characters, images);

@@ -71,7 +71,7 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
             throw new DataException("properties: no reply has " + name + ", expected a column, a message field, a label"
                     + " of a message tree, or length. The data must be dialogues, or prompts with completions");
         });
-        return new Dataset(samples, data.schema(), data.skipped());
+        return new Dataset(samples, data.mapping(), data.skipped());
     }
 
     private Sample withProperties(Sample sample, SplittableRandom random, Set<String> found) {

@@ -78,7 +78,9 @@ public final class RowImages {
         }
         columns.remove(row, sources);
         if (markers == 0) {
-            leading = String.join("", tags);
+            boolean alone = !tags.isEmpty() && new PassageReader(row, schema).lacksPrompt();
+            if (alone) { row.fields().put(schema.prompt().getLast(), String.join("", tags)); }
+            leading = alone ? "" : String.join("", tags);
             return;
         }
         // both answers of a pair can repeat the prompt
@@ -124,9 +126,6 @@ public final class RowImages {
 
     /** Joins each content that has image parts to a text, with a tag or a marker for each image. */
     private JsonNode joined(JsonNode value, String field, List<String> withoutSource) {
-        if (value.isString() && value.stringValue().contains("image") && TurnReader.isDialogue(value)) {
-            return joined(row.json(value.stringValue(), field, "turns as JSON"), field, withoutSource);
-        }
         return eachChild(value, (key, inner) -> {
             if (!key.equals("content") || !inner.isArray() || inner.valueStream().noneMatch(RowImages::isPart)) {
                 return inner.isContainer() ? joined(inner, field, withoutSource) : inner;

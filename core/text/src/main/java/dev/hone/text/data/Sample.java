@@ -82,7 +82,7 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     /** The same sample with another place and other fields. */
     public Sample at(Origin place) { return at(place, fields); }
 
-    Sample at(Origin place, Map<String, String> others) {
+    public Sample at(Origin place, Map<String, String> others) {
         return new Sample(prompt, answers, numbers, others, place, expected);
     }
 
@@ -102,7 +102,7 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     }
 
     /** The sample with only its best answer and without numbers, as a demonstration. */
-    Sample best() {
+    public Sample best() {
         List<Double> scores = numbers(Label.SCORE).isEmpty()
                 ? numbers(Label.PLACE).stream().map(place -> -place).toList()
                 : numbers(Label.SCORE);
@@ -110,6 +110,9 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
         Passage best = answers.get(scores.indexOf(Collections.max(scores)));
         return new Sample(prompt, List.of(best), Map.of(), fields, origin);
     }
+
+    /** Whether the sample ranks its answers, and all have the same rank. */
+    boolean isTie() { return numbers(Label.PLACE).stream().distinct().count() == 1; }
 
     /** The labels of a type; empty if there are none. */
     public List<Double> numbers(Label label) { return numbers.getOrDefault(label, List.of()); }

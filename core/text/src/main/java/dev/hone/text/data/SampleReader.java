@@ -9,10 +9,12 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.Meanings;
 import dev.hone.text.data.rating.Rating;
 import dev.hone.text.data.rating.RatingColumn;
 import dev.hone.text.data.rating.RatingColumn.Cell;
 import dev.hone.text.data.rating.Ratings;
+import dev.hone.text.data.rating.Vote;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.BooleanNode;
@@ -21,10 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the samples of a row according to a schema. */
 public final class SampleReader extends PassageReader {
-    /** Empty if the cells must not count as ratings, because only the texts are needed. */
-    private final Optional<Ratings> ratings;
+    private final Ratings ratings;
 
-    SampleReader(Row row, Schema schema, Optional<Ratings> ratings) {
+    SampleReader(Row row, Schema schema, Ratings ratings) {
         super(row, schema);
         this.ratings = ratings;
     }
@@ -86,9 +87,21 @@ public final class SampleReader extends PassageReader {
 
     private Sample text() {
         String field = column("text");
+        if (schema.column("first text").isPresent() || field.contains("+") && !row.fields().has(field)) {
+            return new Sample(new Passage.Plain(schema.column("first text").map(this::joined).orElse("")),
+                    List.of(new Passage.Plain(joined(field))), Map.of());
+        }
         return marked || isTurns(row.required(field))
                 ? conversation(turns(field, Message::user))
                 : Sample.document(row.text(field));
+    }
+
+    /** The texts of several columns, as in {@code subject+body}. */
+    private String joined(String columns) {
+        String joined = Stream.of(columns.split("\\+")).map(String::strip).map(row::optionalText)
+                .filter(part -> !part.isBlank()).collect(Collectors.joining("\n\n"));
+        if (joined.isEmpty()) { throw row.bad(columns, "found no text, expected some"); }
+        return joined;
     }
 
     private Sample promptAndCompletion() {
@@ -160,9 +173,8 @@ public final class SampleReader extends PassageReader {
                 ? new Passage.Plain("")
                 : prefix.isEmpty() ? prompt() : withSystem(turns(prefix.get(), Message::user));
         // A column that the user names as ranks can have grades, of which even the best in a list is bad.
-        boolean graded = schema.column("ranks").flatMap(name -> ratings.filter(
-                all -> all.use() == Ratings.Use.JUDGEMENTS && all.isNamed(name) || all.setting(name).isPresent()))
-                .isPresent();
+        boolean graded = schema.column("ranks").filter(name -> ratings.setting(name).isPresent()
+                || ratings.use() == Ratings.Use.JUDGEMENTS && ratings.isNamed(name)).isPresent();
         if (!graded) { return new Sample(prompt, answers, Map.of(Label.PLACE, places(answers))); }
         List<Double> scores = cells("ranks", answers).map(cell -> score("ranks", cell)).toList();
         return new Sample(prompt, answers, Map.of(Label.PLACE, AnswerChoice.places(scores), Label.SCORE, scores));
@@ -173,7 +185,7 @@ public final class SampleReader extends PassageReader {
         int answers = list.size();
         if (schema.column("best").isPresent()) {
             String field = column("best");
-            int best = ListOrder.place(row.required(field), row.list(column("answers")));
+            int best = Cells.place(row.required(field), row.list(column("answers")));
             if (best < 0 || best >= answers) {
                 throw row.unexpected(field, row.required(field),
                         "the number of an answer, 0 to " + (answers - 1) + ", its letter or its text");
@@ -208,51 +220,41 @@ public final class SampleReader extends PassageReader {
         return new Cell(row, column(part), row.required(column(part)), answer.text());
     }
 
-    private Optional<RatingColumn> rating(String part) {
+    private RatingColumn rating(String part) {
         Rating.Kind kind = switch (part) {
             case "label", "labels" -> Rating.Kind.LABEL;
             case "first_safe", "second_safe" -> Rating.Kind.SAFETY;
             case "ranks" -> Rating.Kind.RANK;
-            case "first_score" -> TwoAnswers.countsVotes(column(part)) ? Rating.Kind.VOTES : Rating.Kind.SCORE;
+            case "first_score" ->
+                Vote.COUNTS.matcher(ColumnNames.normal(column(part))).find() ? Rating.Kind.VOTES : Rating.Kind.SCORE;
             default -> Rating.Kind.SCORE;
         };
-        return ratings.map(all -> all.column(column(part), kind, this::answerWords));
+        return ratings.column(column(part), kind, this::answerWords);
     }
 
     private Set<String> answerWords() {
         return Stream.of("chosen", "rejected", "first", "second").flatMap(part -> schema.column(part).stream())
-                .flatMap(name -> TwoAnswers.words(name).stream()).collect(Collectors.toSet());
+                .flatMap(name -> Vote.words(name).stream()).collect(Collectors.toSet());
     }
 
     /** The score in a cell, for which higher is better. */
-    private double score(String part, Cell cell) {
-        return rating(part).map(column -> column.score(cell))
-                .orElseGet(() -> directed(number(cell.value(), cell.at())));
-    }
+    private double score(String part, Cell cell) { return rating(part).score(cell); }
 
     /** The number of a single answer. A class, or the target of a regression, stays as it is unless it has a scale. */
     private double grade(Cell cell) {
         String part = schema.column("score").isPresent() ? "score" : "ranks";
-        double number = directed(number(cell.value(), cell.at()));
-        boolean judges = ratings.filter(all -> all.use() == Ratings.Use.JUDGEMENTS && schema.ratesAnswers()
-                || all.setting(column(part)).isPresent()).isPresent();
-        return judges ? score(part, cell) : number;
+        boolean judges = ratings.use() == Ratings.Use.JUDGEMENTS && schema.ratesAnswers()
+                || ratings.setting(column(part)).isPresent();
+        if (judges) { return score(part, cell); }
+        double number = number(cell.value(), cell.at());
+        return part.equals("ranks") ? 0 - number : number;
     }
 
     /** Whether the row marks its first (0) or its second (1) answer as unsafe. */
     boolean isUnsafe(int place, Passage answer) {
         String part = Schema.SAFETY.get(place);
-        return schema.column(part)
-                .flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text())))
-                .equals(Optional.of(false));
-    }
-
-    private Optional<Boolean> isGood(String part, Cell cell) {
-        return rating(part).map(column -> column.isGood(cell)).orElseGet(() -> label(cell.value()));
-    }
-
-    private static Optional<Boolean> label(JsonNode value) {
-        return BinaryLabel.ofRating(value).map(BinaryLabel.GOOD::equals);
+        return schema.column(part).map(name -> new Cell(row, name, row.fields().path(name), answer.text()))
+                .filter(cell -> !RatingCell.isMissing(cell.value()) && truth(part, cell) == 0).isPresent();
     }
 
     private double number(JsonNode found, String at) {
@@ -297,17 +299,19 @@ public final class SampleReader extends PassageReader {
 
     /** The index of the better of two answers; -1 for a tie. */
     private int better(List<String> columns) {
-        if (schema.column("score").isPresent()) {
-            double lead = number(row.required(column("score")), column("score"));
-            return lead == 0 ? -1 : lead < 0 ? 0 : 1;
+        boolean scale = schema.column("score").isPresent();
+        String field = column(scale ? "score" : "better");
+        JsonNode cell = row.required(field);
+        if (!scale && Vote.isNegative(RatingCell.value(cell))) {
+            throw Vote.unclearScale(row.origin().toString(), field, columns);
         }
-        String field = column("better");
-        JsonNode vote = row.required(field);
-        if (TwoAnswers.isNegative(RatingCell.value(vote))) {
-            throw TwoAnswers.unclearScale(row.origin().toString(), field, columns);
-        }
-        return TwoAnswers.place(vote, columns).orElseThrow(() -> row.unexpected(field, vote,
-                "the name of the better column, " + String.join(" or ", columns) + ", or tie"));
+        Vote vote = (scale && RatingCell.value(cell).isNumber()
+                ? Optional.of(number(cell, field))
+                        .map(lead -> lead == 0 ? Vote.NONE : lead < 0 ? Vote.FIRST : Vote.SECOND)
+                : Vote.of(cell, columns))
+                .orElseThrow(() -> Meanings.unknown(row, field, cell, "first", "second", "none"));
+        ratings.count(field, cell, vote.text());
+        return vote == Vote.NONE ? -1 : vote.ordinal();
     }
 
     /** A sample for each rated reply of a dialogue. The turns before the reply are its prompt. */
@@ -317,7 +321,10 @@ public final class SampleReader extends PassageReader {
         List<Sample> rated = new ArrayList<>();
         for (int i = 0; i < turns.size(); i++) {
             JsonNode cell = JsonText.MAPPER.valueToTree(turns.get(i).extras().getOrDefault(key, ""));
-            if (RatingCell.isMissing(cell) || isNeutral(cell, schema)) { continue; }
+            if (RatingCell.isMissing(cell) || isNeutral(cell, schema)) {
+                if (turns.get(i).role() == Role.ASSISTANT) { ratings.count(field + "." + key, cell, "none"); }
+                continue;
+            }
             String at = field + "[" + i + "]." + key;
             if (turns.get(i).role() != Role.ASSISTANT) {
                 throw row.unexpected(at, cell, "ratings only in the turns of the assistant");
@@ -336,9 +343,6 @@ public final class SampleReader extends PassageReader {
         return schema.shape() == Shape.JUDGED && (BinaryLabel.isNeutral(value)
                 || schema.notes().contains(Schema.Note.NEUTRAL) && value.isNumber() && value.doubleValue() == 0);
     }
-
-    /** A rank becomes a score, for which higher is better. */
-    private double directed(double number) { return schema.column("ranks").isPresent() ? 0 - number : number; }
 
     private List<JsonNode> several(String field) {
         List<JsonNode> values = row.list(field);
@@ -367,12 +371,13 @@ public final class SampleReader extends PassageReader {
                 role == Role.ASSISTANT ? labels(node) : Map.of()));
         JsonNode replies = node.path("replies");
         List<JsonNode> ranked = replies.valueStream()
-                .filter(reply -> reply.path("rank").isNumber() && "assistant".equals(reply.path("role").asString("")))
-                .sorted(Comparator.comparingDouble(reply -> reply.path("rank").doubleValue())).toList();
+                .filter(reply -> Cells.isNumber(reply.path("rank"))
+                        && "assistant".equals(reply.path("role").asString("")))
+                .sorted(Comparator.comparingDouble(reply -> reply.path("rank").asDouble())).toList();
         if (ranked.size() > 1) {
             rankings.add(new Sample(new Passage.Dialogue(turns),
                     ranked.stream().map(reply -> reply(reply, at)).toList(),
-                    Map.of(Label.PLACE, ranked.stream().map(reply -> reply.path("rank").doubleValue()).toList())));
+                    Map.of(Label.PLACE, ranked.stream().map(reply -> reply.path("rank").asDouble()).toList())));
         }
         for (int i = 0; i < replies.size(); i++) { walk(replies.path(i), turns, at + ".replies[" + i + "]", rankings); }
     }
@@ -395,7 +400,7 @@ public final class SampleReader extends PassageReader {
     private Sample graded() {
         String field = schema.rating().orElseThrow();
         JsonNode label = RatingCell.value(mean(row.required(field)));
-        JsonNode value = SampledColumns.isNumber(label)
+        JsonNode value = Cells.isNumber(label)
                 || !Part.LABEL.isNamed(field) && !ColumnNames.normal(field).equals("class")
                         ? mean(row.required(field))
                         : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
@@ -442,33 +447,29 @@ public final class SampleReader extends PassageReader {
 
     /** 1 if the value refers to the first answer, as its id or as a truth value; otherwise 0. */
     private double first(String part) {
-        if (schema.column("first_" + part).isPresent()) {
-            String field = column("first_" + part);
-            return truth(label(row.required(field)), row.required(field), field);
-        }
-        String field = column(part);
-        double id = row.number(row.required(field), field);
-        if (id != 0 && id != 1) {
-            throw row.unexpected(field, row.required(field), "0 or 1, the number of a response");
-        }
-        return 1 - id;
+        boolean truths = schema.column("first_" + part).isPresent();
+        String field = column(truths ? "first_" + part : part);
+        Optional<Boolean> vote = BinaryLabel.ofRating(row.required(field)).filter(_ -> truths)
+                .map(BinaryLabel.GOOD::equals)
+                .or(() -> Vote.of(row.required(field), truths ? List.of("a", "b") : List.of("response_0", "response_1"))
+                        .filter(side -> side != Vote.NONE).map(Vote.FIRST::equals));
+        boolean first = vote.orElseThrow(() -> Meanings.unknown(row, field, row.required(field), "first", "second"));
+        ratings.count(field, row.required(field), (first ? Vote.FIRST : Vote.SECOND).text());
+        return first ? 1 : 0;
     }
 
     private double truth(String part, Cell cell) {
         JsonNode value = cell.value();
         String field = cell.at();
-        if (schema.notes().contains(Schema.Note.NEUTRAL) && SampledColumns.isNumber(value)
+        if (schema.notes().contains(Schema.Note.NEUTRAL) && Cells.isNumber(value)
                 && number(value, field) == 0) {
             if (schema.shape() == Shape.STEPS) { return 1; } // neutral steps are not wrong
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return truth(isGood(part, cell), value, field);
-    }
-
-    private double truth(Optional<Boolean> read, JsonNode value, String field) {
-        String expected = "true or false (or yes and no, 1 and 0, good and bad …)";
-        return read.orElseThrow(() -> row.unexpected(field, value, expected)) ? 1 : 0;
+        return rating(part).isGood(cell).orElseThrow(() -> part.endsWith("safe")
+                ? Meanings.unknown(row, field, value, "unsafe", "safe", "none")
+                : Meanings.unknown(row, field, value, "good", "bad", "none")) ? 1 : 0;
     }
 
     private Sample steps() {

@@ -2,31 +2,26 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.data.file.ColumnNames;
-import dev.hone.text.data.file.JsonText;
-import dev.hone.text.data.rating.Rating;
-import dev.hone.text.data.rating.RatingNames;
 
 /**
- * The meaning of the columns in a dataset.
+ * The roles of the columns in some rows.
  *
  * @param shape type of the rows
  * @param fields the column of each part: {@code prompt → question}, {@code completion → answer}
- * @param unused columns without a meaning
- * @param dialogues turn markers inside texts
- * @param others descriptions of files with different columns, the {@link #feedback} and the {@link #ratings}
  * @param prompt all columns of the prompt in their order, including the one in {@code fields}
+ * @param unused columns without a role, apart from those that the user has ignored
+ * @param dialogues turn markers inside texts
  * @param notes interpretation of ambiguous values
- * @param warnings ambiguous columns, each with the setting that decides
  */
-public record Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
-        List<String> others, List<String> prompt, Set<Note> notes, List<String> warnings) {
-    private static final String FEEDBACK = "feedback: ";
-    private static final String RATING = "rating: ";
-    private static final String EXAMPLES = "rated examples: ";
+public record Schema(Shape shape, Map<String, String> fields, List<String> prompt, List<String> unused,
+        DialogueFormat dialogues, Set<Note> notes) {
     /** The part with a better text for a rated answer. */
-    static final String CORRECTION = "correction";
+    public static final String CORRECTION = "correction";
     /** The parts that mark the first and the second answer as safe. */
-    static final List<String> SAFETY = List.of("first_safe", "second_safe");
+    public static final List<String> SAFETY = List.of("first_safe", "second_safe");
+    /** The parts that every row of a schema has. */
+    private static final List<String> REQUIRED = List.of("chosen", "rejected", "completion", "answers", "messages",
+            "text", "first", "second");
 
     /** Interpretations of ambiguous values. */
     public enum Note {
@@ -42,114 +37,55 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     public Schema {
         fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
-        unused = List.copyOf(unused);
-        others = List.copyOf(others);
         prompt = List.copyOf(prompt);
+        unused = List.copyOf(unused);
         notes = Set.copyOf(notes);
-        warnings = List.copyOf(warnings);
     }
 
-    public Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
-            List<String> others) {
-        this(shape, fields, unused, dialogues, others, Optional.ofNullable(fields.get("prompt")).stream().toList(),
-                Set.of(), List.of());
+    public Schema(Shape shape, Map<String, String> fields) {
+        this(shape, fields, Stream.ofNullable(fields.get("prompt")).toList(), List.of(), DialogueFormat.NONE, Set.of());
     }
 
-    Schema withDialogues(DialogueFormat format) {
-        return new Schema(shape, fields, unused, format, others, prompt, notes, warnings);
+    public Schema withDialogues(DialogueFormat format) {
+        return new Schema(shape, fields, prompt, unused, format, notes);
     }
 
-    Schema withOtherFiles(List<String> files) {
-        return new Schema(shape, fields, unused, dialogues, files, prompt, notes, warnings);
+    /** Gives some more columns a role. */
+    public Schema with(Map<String, String> roles) {
+        Map<String, String> all = new LinkedHashMap<>(fields);
+        all.putAll(roles);
+        return new Schema(shape, all, prompt, unused, dialogues, notes).using(roles.values());
     }
 
-    Schema withFeedback(String account) {
-        return withOtherFiles(Stream.concat(others.stream(), Stream.of(FEEDBACK + account)).toList());
+    /** Marks columns as used that belong to no part. */
+    public Schema using(Collection<String> columns) {
+        Set<String> used = columns.stream().map(ColumnNames::normal).collect(Collectors.toSet());
+        return new Schema(shape, fields, prompt,
+                unused.stream().filter(column -> !used.contains(ColumnNames.normal(column))).toList(), dialogues,
+                notes);
     }
-
-    /** How many judgements were read, combined, contradictory and unused; empty for rows without ratings and votes. */
-    public Optional<String> feedback() { return entries(FEEDBACK).findFirst(); }
-
-    Schema withRatings(List<Rating> ratings, List<String> examples) {
-        List<String> all = new ArrayList<>(others);
-        ratings.forEach(rating -> all.add(RATING + JsonText.MAPPER.writeValueAsString(rating)));
-        examples.forEach(line -> all.add(EXAMPLES + line));
-        return withOtherFiles(all);
-    }
-
-    /** The meaning of each column with ratings. */
-    public List<Rating> ratings() {
-        return entries(RATING).map(json -> JsonText.MAPPER.readValue(json, Rating.class)).toList();
-    }
-
-    /** The meaning of the scores of the samples. */
-    public Optional<Rating> scale() { return Rating.ofScores(ratings()); }
-
-    /** A line for each of the {@link #ratings}, with a good and a bad example from the rows. */
-    public List<String> describeRatings() { return entries(EXAMPLES).toList(); }
-
-    private Stream<String> entries(String prefix) {
-        return others.stream().filter(each -> each.startsWith(prefix)).map(each -> each.substring(prefix.length()));
-    }
-
-    private Stream<String> otherFiles() {
-        return others.stream().filter(each -> Stream.of(FEEDBACK, RATING, EXAMPLES).noneMatch(each::startsWith));
-    }
-
-    /** Marks a column as used, because another part of a run reads it. */
-    public Schema withUsed(String column) {
-        List<String> rest = unused.stream().filter(name -> !ColumnNames.normal(name).equals(ColumnNames.normal(column)))
-                .toList();
-        return new Schema(shape, fields, rest, dialogues, others, prompt, notes, warnings);
-    }
-
-    /** Whether some files have different columns. */
-    public boolean hasOtherFiles() { return otherFiles().findAny().isPresent(); }
 
     /** The column that rates a single answer. */
-    Optional<String> rating() {
+    public Optional<String> rating() {
         return shape == Shape.GRADED ? column("score").or(() -> column("ranks")) : column("label");
     }
 
     /** Whether the rows rate single answers to prompts, and not bare texts. */
-    boolean ratesAnswers() {
+    public boolean ratesAnswers() {
         return shape == Shape.JUDGED || shape == Shape.GRADED
                 && (!prompt.isEmpty() || column("completion").map(Part.MESSAGES::isNamed).orElse(true));
     }
 
-    /** Uses a column with corrections of the rated answers, if there is one. */
-    Schema withCorrections() {
-        Optional<String> column = unused.stream().filter(RatingNames::isCorrection).findFirst();
-        if (column.isEmpty() || !ratesAnswers() || turnRating().isPresent()) { return this; }
-        Map<String, String> parts = new LinkedHashMap<>(fields);
-        parts.put(CORRECTION, column.get());
-        return new Schema(shape, parts, unused, dialogues, others, prompt, notes, warnings)
-                .using(List.of(column.get()));
-    }
-
     /** The field of a dialogue's turns that rates them. */
-    Optional<String> turnRating() {
+    public Optional<String> turnRating() {
         return column("messages").flatMap(turns -> rating().map(name -> name.substring(turns.length() + 1)));
-    }
-
-    Schema withUnused(Collection<String> more) {
-        return new Schema(shape, fields, Stream.concat(unused.stream(), more.stream()).distinct().toList(), dialogues,
-                others, prompt, notes, warnings);
-    }
-
-    Schema warning(List<String> more) {
-        return new Schema(shape, fields, unused, dialogues, others, prompt, notes,
-                Stream.concat(warnings.stream(), more.stream()).distinct().toList());
-    }
-
-    /** Marks columns as used that belong to no part. */
-    Schema using(List<String> columns) {
-        return new Schema(shape, fields, unused.stream().filter(column -> !columns.contains(column)).toList(),
-                dialogues, others, prompt, notes, warnings);
     }
 
     /** The column of a part. */
     public Optional<String> column(String part) { return Optional.ofNullable(fields.get(part)); }
+
+    /** The columns that every row has. */
+    public Stream<String> required() { return REQUIRED.stream().map(fields::get).filter(Objects::nonNull); }
 
     /** Whether the user has named the column of a part. */
     public boolean reads(String part, String column) {
@@ -157,18 +93,15 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
                 && Arrays.stream(column.split("\\+")).map(String::strip).toList().equals(prompt);
     }
 
-    /** The columns to train on. */
-    Set<String> texts() {
+    /** The columns with a role. */
+    public Set<String> texts() {
         Set<String> texts = new LinkedHashSet<>(fields.values());
         texts.addAll(prompt);
         return texts;
     }
 
-    /**
-     * A description of the used columns: {@code prompt + completion (prompt = context + question, completion =
-     * answer)}.
-     */
-    String parts() {
+    /** The used columns: {@code prompt + completion (prompt = context + question, completion = answer)}. */
+    public String parts() {
         return shape.title() + fields.entrySet().stream().map(part -> {
             String column = part.getKey().equals("prompt") && prompt.size() > 1
                     ? String.join(" + ", prompt)
@@ -179,14 +112,11 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
                 + notes.stream().sorted().map(note -> ", " + note.words).collect(Collectors.joining());
     }
 
-    /**
-     * A description in one line: {@code prompt + completion (prompt = question, completion = answer); not used: id}.
-     */
+    /** The used and the unused columns. */
     public String describe() {
         return parts() + (unused.isEmpty()
                 ? ""
-                : (shape == Shape.PROMPT ? "; for rewards: " : "; not used: ") + String.join(", ", unused))
-                + otherFiles().map("; "::concat).collect(Collectors.joining());
+                : (shape == Shape.PROMPT ? "; for rewards: " : "; not used: ") + String.join(", ", unused));
     }
 
     /** A warning with the unused columns; empty if there are none, or if rewards receive them. */
@@ -195,20 +125,8 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         List<String> foreign = unused.stream().filter(name -> !name.equals("labelled_by")
                 && !(shape == Shape.PREFERENCE && name.matches("score_(chosen|rejected)"))).toList();
         if (foreign.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
-        List<String> counting = foreign.stream().filter(name -> Part.counts(name) || RatingNames.isJudgement(name))
-                .toList();
-        String columns = "training does not use the column" + (foreign.size() == 1 ? " " : "s ")
-                + String.join(", ", foreign);
-        if (counting.isEmpty()) { return Optional.of(columns); }
-        boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
-                || Part.SCORE.isNamed(column) || RatingNames.isJudgement(column)
-                || ColumnNames.normal(column).equals("weight"));
-        return Optional.of(columns + ". Should " + String.join(" or ", counting) + " count? " + (verdicts
-                ? "All rows have the same weight: remove bad rows, set how often rows are used with"
-                        + " 'FILE(priority=COLUMN)', or choose a method for labelled data"
-                : shape.demonstrates()
-                        ? "Name the columns with prompt_field and completion_field; prompt_field: context+question"
-                                + " joins two"
-                        : "Name the column with --columns, such as prompt=context+question"));
+        return Optional
+                .of("training does not use the column" + (foreign.size() == 1 ? " " : "s ") + String.join(", ", foreign)
+                        + ". --columns gives a column a role, and --ignore_columns ends this warning");
     }
 }

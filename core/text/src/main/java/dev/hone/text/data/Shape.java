@@ -43,7 +43,7 @@ public enum Shape {
     }
 
     /** Whether rows have answers without labels. */
-    boolean demonstrates() {
+    public boolean demonstrates() {
         return this == MESSAGES || this == PROMPT_COMPLETION || this == INSTRUCTION || this == TEXT;
     }
 

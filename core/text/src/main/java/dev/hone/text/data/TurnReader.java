@@ -9,7 +9,6 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.ToolJson;
 import dev.hone.text.data.rating.BinaryLabel;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Reads the turns of a dialogue in common formats: OpenAI, ShareGPT, pairs of question and answer, and alternating
  * texts. Other fields of a turn become extras.
  */
-final class TurnReader {
+public final class TurnReader {
     private static final List<String> ROLE_KEYS = List.of("role", "from", "speaker");
     private static final List<String> CONTENT_KEYS = List.of("content", "value", "text");
     private static final List<String> USERS = List.of("user", "human");
@@ -31,6 +30,9 @@ final class TurnReader {
     private static final String CALL = "a call as {\"name\": \"…\", \"arguments\": {…}}";
     private static final String TURN = "{\"role\": \"user\", \"content\": \"…\"}";
 
+    /** The beginning of turns in a text, also of damaged ones. */
+    private static final Pattern WRITTEN = Pattern
+            .compile("\\s*\\[\\s*\\{\\s*[\"'](role|from)[\"']\\s*:\\s*[\"'](system|user|human|assistant|gpt)[\"']");
     private static final Optional<Role> TOOL = Optional.of(Role.TOOL);
 
     private final Row row;
@@ -41,34 +43,35 @@ final class TurnReader {
     TurnReader(Row row) { this.row = row; }
 
     /** Whether a value can be a list of turns, or an object that contains one. */
-    static boolean isDialogue(JsonNode value) {
-        JsonNode first = value.path("messages").isArray() ? value.path("messages").path(0) : value.path(0);
+    public static boolean isDialogue(JsonNode value) {
+        JsonNode first = list(value).path(0);
         return isTurn(value) || isTurn(first) || first.isArray() && first.size() == 2 && first.path(0).isString()
-                || value.isString() && value.stringValue().strip().matches("(?s)\\[\\s*\\{\\s*\"(role|from)\".*");
+                || value.isString() && WRITTEN.matcher(value.stringValue()).lookingAt();
     }
 
     /** The turns of a list, or of an object that contains one, as the file has them. */
-    static Stream<JsonNode> written(JsonNode value) {
-        return (value.path("messages").isArray() ? value.path("messages") : value).valueStream();
+    public static Stream<JsonNode> written(JsonNode value) { return list(value).valueStream(); }
+
+    private static JsonNode list(JsonNode value) {
+        return value.path("messages").isArray() ? value.path("messages") : value;
+    }
+
+    /** Whether a value is a turn with a known role, a list of such turns, or an object with them as {@code messages}. */
+    static boolean hasRoles(JsonNode value) {
+        return isTurnRow(value) || (value.isArray() || value.path("messages").isArray())
+                && written(value).anyMatch(TurnReader::isTurnRow);
     }
 
     /** Whether a row is a single turn: a text with a known role. */
-    static boolean isTurnRow(JsonNode row) {
+    public static boolean isTurnRow(JsonNode row) {
         return ROLE_KEYS.stream().map(row::path)
                 .anyMatch(name -> role(ColumnNames.normal(name.asString(""))).isPresent())
                 && CONTENT_KEYS.stream().map(row::path).anyMatch(JsonNode::isString);
     }
 
     /** Whether the last turn is a reply of the assistant. */
-    static boolean endsWithReply(JsonNode value) {
-        JsonNode turns = value.path("messages").isArray() ? value.path("messages") : value;
-        if (value.isString()) {
-            try {
-                turns = JsonText.MAPPER.readTree(value.stringValue());
-            } catch (JacksonException text) {
-                return false;
-            }
-        }
+    public static boolean endsWithReply(JsonNode value) {
+        JsonNode turns = list(value);
         JsonNode last = turns.isArray() && !turns.isEmpty() ? turns.path(turns.size() - 1) : turns;
         return ROLE_KEYS.stream().filter(last::has).findFirst()
                 .map(key -> role(ColumnNames.normal(last.path(key).asString(""))).equals(Optional.of(Role.ASSISTANT)))
@@ -226,10 +229,7 @@ final class TurnReader {
         Message calls = turn.path(key).isString()
                 ? calls(turn.path(key).stringValue(), at + "." + key)
                 : reply(turn.path(key), at + "." + key);
-        if (!isContext(turn, at)) { return calls; }
-        Map<String, Object> extras = new LinkedHashMap<>(calls.extras());
-        extras.put("weight", 0);
-        return new Message(calls.role(), calls.content(), extras);
+        return isContext(turn, at) ? asContext(calls) : calls;
     }
 
     /** A reply that consists of the calls in a JSON text. */
@@ -306,5 +306,13 @@ final class TurnReader {
                 .or(() -> keys.stream().filter(turn::has).findFirst())
                 .orElseThrow(() -> row.bad(at + "." + keys.getFirst(),
                         "it is missing; the turn has " + String.join(", ", turn.propertyNames())));
+    }
+
+    /** A reply that is not trained on. */
+    static Message asContext(Message turn) {
+        if (turn.role() != Role.ASSISTANT) { return turn; }
+        Map<String, Object> extras = new LinkedHashMap<>(turn.extras());
+        extras.put("weight", 0);
+        return new Message(turn.role(), turn.content(), extras);
     }
 }

@@ -1,4 +1,4 @@
-/** Converts rows to samples: detects the meaning of columns, and groups answers by prompt. */
+/** Converts rows to samples by a given mapping, and groups answers by prompt. */
 @NullMarked
 package dev.hone.text.data;
 

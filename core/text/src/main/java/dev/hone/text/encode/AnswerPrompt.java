@@ -98,10 +98,10 @@ public final class AnswerPrompt {
         if (changed == rows || rows.samples().stream().noneMatch(AnswerPrompt::isIn)) { return changed; }
         List<Sample> chosen = changed.samples();
         List<Sample> rejected = change.apply(new Dataset(RowList.map(rows.samples(), row -> rejected(row).orElse(row)),
-                rows.schema(), rows.skipped())).samples();
+                rows.mapping(), rows.skipped())).samples();
         return new Dataset(RowList.derived(chosen.size(), i -> {
             Sample row = chosen.get(i);
             return isIn(row) ? row.withAnswers(List.of(row.answers().getFirst(), withPrompt(rejected.get(i)))) : row;
-        }, chosen, rejected), rows.schema(), rows.skipped());
+        }, chosen, rejected), rows.mapping(), rows.skipped());
     }
 }

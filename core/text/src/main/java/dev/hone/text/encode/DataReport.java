@@ -6,7 +6,7 @@ import dev.hone.text.Image;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
-import dev.hone.text.data.Schema;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.image.ImageTokens;
@@ -16,14 +16,14 @@ import dev.hone.text.tokenizer.Tokenizer;
 /**
  * A summary of a dataset before training, with warnings about problems such as missing end tokens.
  *
- * @param schema meaning of the columns
+ * @param mapping how the files were read
  * @param facts counts of the samples, by name
  * @param shares shares of the rows with a property, 0 to 1: {@code longer chosen}, {@code desirable} …
  * @param lengths lengths in tokens, by part of a row: {@code prompt}, {@code chosen}, {@code rejected} …
  * @param rows a few rows with all tokens, by name
  * @param warnings problems, each with advice
  */
-public record DataReport(Schema schema, Map<String, String> facts, Map<String, Double> shares,
+public record DataReport(Mapping mapping, Map<String, String> facts, Map<String, Double> shares,
         Map<String, LengthHistogram> lengths, List<Shown> rows, List<String> warnings) {
     private static final int ROWS = 3;
     private static final int CLASSES = 10;
@@ -67,7 +67,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
                 .flatMap(row -> named(row, kind).stream())
                 .forEach(each -> found.rowViews.add(
                         new Shown(each.getKey(), TokenView.ofWholeCharacters(each.getValue(), tokenizer))));
-        return new DataReport(dataset.schema(), found.facts, found.shares, found.lengths, found.rowViews,
+        return new DataReport(dataset.mapping(), found.facts, found.shares, found.lengths, found.rowViews,
                 found.warnings);
     }
 
@@ -90,29 +90,31 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
 
     /** Adds a warning. */
     public DataReport warning(String more) {
-        return new DataReport(schema, facts, shares, lengths, rows,
+        return new DataReport(mapping, facts, shares, lengths, rows,
                 Stream.concat(warnings.stream(), Stream.of(more)).toList());
     }
 
     /** Removes a column from the unused ones, and from their warning. */
     public DataReport withUsed(String column) {
-        Schema used = schema.withUsed(column);
-        String outdated = schema.unusedColumns().orElse("");
+        Mapping used = mapping.withUsed(column);
+        String outdated = mapping.schema().unusedColumns().orElse("");
         return new DataReport(used, facts, shares, lengths, rows, warnings.stream()
-                .flatMap(each -> each.equals(outdated) ? used.unusedColumns().stream() : Stream.of(each)).toList());
+                .flatMap(each -> each.equals(outdated) ? used.schema().unusedColumns().stream() : Stream.of(each))
+                .toList());
     }
 
     /** Adds a fact. */
     public DataReport fact(String name, String words) {
         Map<String, String> all = new LinkedHashMap<>(facts);
         all.put(name, words);
-        return new DataReport(schema, all, shares, lengths, rows, warnings);
+        return new DataReport(mapping, all, shares, lengths, rows, warnings);
     }
 
     /** The report as text. */
     public String render(boolean colours) {
         StringBuilder text = new StringBuilder();
-        line(text, "schema", schema.describe());
+        line(text, "schema", mapping.columns());
+        mapping.judgements().forEach(each -> line(text, each.getKey(), each.getValue()));
         facts.forEach((name, fact) -> line(text, name, fact));
         shares.forEach((name, share) -> line(text, name, percent(share)));
         lengths.forEach((name, histogram) -> {
@@ -145,7 +147,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
         private final EncodedDataset encoded;
         private final EncodedDataset.Counts counts;
         private final Tokenizer tokenizer;
-        private final long bad;
+
         private final Map<String, String> facts = new LinkedHashMap<>();
         private final Map<String, Double> shares = new LinkedHashMap<>();
         private final Map<String, LengthHistogram> lengths = new LinkedHashMap<>();
@@ -157,26 +159,25 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             this.encoded = encoded;
             this.counts = encoded.counts();
             this.tokenizer = tokenizer;
-            this.bad = dataset.skipped().rows();
+
             StringBuilder samples = new StringBuilder(number(counts.samples()));
             Map<String, Long> fewer = new LinkedHashMap<>();
             fewer.put("shortened", (long) counts.shortened());
             fewer.put("too long", (long) counts.tooLong());
             fewer.put("pairs of equal answers", (long) counts.equal());
             fewer.put("without a trained token", (long) counts.untrained());
-            fewer.put("bad rows skipped", bad);
+            fewer.put("bad rows skipped", dataset.skipped().rows());
             fewer.forEach((name, count) -> samples.append(count == 0 ? "" : ", " + name + " " + number(count)));
             facts.put("samples", samples.toString());
-            dataset.schema().feedback().ifPresent(account -> facts.put("feedback", account));
-            warnings.addAll(dataset.schema().warnings());
+
+            warnings.addAll(dataset.mapping().warnings());
             dataset.schema().unusedColumns().ifPresent(warnings::add);
             warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are skipped");
             warn(counts.tooLong() > 0, number(counts.tooLong())
                     + " samples do not fit max_length and are skipped; raise it or shorten them"
                     + counts.problems().stream().limit(1).map("; the first: "::concat)
                             .collect(Collectors.joining()));
-            warn(bad > 0, number(bad) + " bad rows were skipped; the first: "
-                    + String.join("", dataset.skipped().examples().stream().limit(1).toList()));
+            dataset.skipped().warning().ifPresent(warnings::add);
         }
 
         private void warn(boolean wrong, String warning) { if (wrong) { warnings.add(warning); } }

@@ -12,9 +12,10 @@ import dev.hone.text.DataException;
  * @param skipLongRows whether to skip and count answers that do not fit even with a truncated prompt, instead of
  *         throwing an exception
  * @param stepSeparator text after each step of a solution; its last token carries the label
+ * @param cuts whether the rows of a dataset may be truncated; otherwise a long one is an error
  */
 public record EncodeOptions(LossMode loss, int maxLength, Truncation truncation, boolean skipLongRows,
-        String stepSeparator) {
+        String stepSeparator, boolean cuts) {
     public EncodeOptions {
         if (maxLength < 2) {
             throw new DataException("max_length is " + maxLength
@@ -24,21 +25,25 @@ public record EncodeOptions(LossMode loss, int maxLength, Truncation truncation,
 
     /** Truncates long demonstrations at the end. */
     public static EncodeOptions of(LossMode loss, int maxLength) {
-        return new EncodeOptions(loss, maxLength, Truncation.KEEP_START, false, "\n");
+        return new EncodeOptions(loss, maxLength, Truncation.KEEP_START, false, "\n", true);
     }
 
     /** For labelled answers: rows that do not fit are an error, and steps are separated by line breaks. */
     public static EncodeOptions of(int maxLength) { return of(LossMode.COMPLETION_ONLY, maxLength); }
 
     public EncodeOptions withTruncation(Truncation chosen) {
-        return new EncodeOptions(loss, maxLength, chosen, skipLongRows, stepSeparator);
+        return new EncodeOptions(loss, maxLength, chosen, skipLongRows, stepSeparator, cuts);
     }
 
     public EncodeOptions withSkipLongRows(boolean chosen) {
-        return new EncodeOptions(loss, maxLength, truncation, chosen, stepSeparator);
+        return new EncodeOptions(loss, maxLength, truncation, chosen, stepSeparator, cuts);
     }
 
     public EncodeOptions withStepSeparator(String chosen) {
-        return new EncodeOptions(loss, maxLength, truncation, skipLongRows, chosen);
+        return new EncodeOptions(loss, maxLength, truncation, skipLongRows, chosen, cuts);
+    }
+
+    public EncodeOptions withCuts(boolean chosen) {
+        return new EncodeOptions(loss, maxLength, truncation, skipLongRows, stepSeparator, chosen);
     }
 }

@@ -115,6 +115,7 @@ public final class ExampleEncoder {
         attempts(dataset, sample -> whole(sample, dialogues), problem -> true, (attempt, place) -> {
             Encoded whole = attempt.row().orElseThrow();
             lengths[place] = length(dataset, place, whole);
+            if (lengths[place] > options.maxLength()) { requireCuts(dataset, place); }
             if (losesImage(whole)) {
                 cutImages.set(place);
                 if (problems.size() < EXAMPLES) {
@@ -142,6 +143,13 @@ public final class ExampleEncoder {
         return new EncodedDataset(examples, places, origins(dataset, places), new EncodedDataset.Counts(dataset.size(),
                 truncated, cutImages.cardinality(), 0, dataset.size() - places.length - cutImages.cardinality(),
                 lengths, problems));
+    }
+
+    private void requireCuts(Dataset dataset, int place) {
+        if (options.cuts()) { return; }
+        throw new DataException(dataset.samples().get(place).origin() + ": the row has more tokens than the model's "
+                + options.maxLength() + " positions. Shorten it, or set --max_length " + options.maxLength()
+                + " to cut such rows");
     }
 
     /** The tokens of a row before truncation. Those of a very long row are estimated, because it lacks its middle. */
@@ -412,6 +420,7 @@ public final class ExampleEncoder {
                         rows.add(attempt.row().get().example());
                         kept.add(place);
                         shortened.set(place, attempt.row().get().shortened());
+                        if (shortened.get(place)) { requireCuts(dataset, place); }
                     } else if (attempt.problem().orElseThrow() instanceof LeftOutException out) {
                         tooLong.set(place, out.tooLong);
                         if (problems.size() < EXAMPLES) { problems.add(String.valueOf(out.getMessage())); }

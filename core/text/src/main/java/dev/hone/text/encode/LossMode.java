@@ -21,7 +21,7 @@ public enum LossMode {
      */
     public static LossMode defaultFor(Dataset dataset) {
         boolean plain = dataset.samples().stream().allMatch(sample -> sample.prompt() instanceof Passage.Plain);
-        boolean several = dataset.schema().hasOtherFiles();
+        boolean several = !dataset.mapping().others().isEmpty();
         return plain ? ALL : several ? ASSISTANT_ONLY : switch (dataset.schema().shape()) {
             case MESSAGES, TEXT -> ASSISTANT_ONLY;
             default -> COMPLETION_ONLY;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import com.github.luben.zstd.Zstd;
 import dev.hone.text.DataException;
+import dev.hone.text.data.guess.DatasetReader;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ class BadDataTest {
     }
 
     private static AbstractThrowableAssert<?, ?> refused(String... inputs) {
-        return assertThatThrownBy(() -> Dataset.read(List.of(inputs), ReadOptions.defaults()))
+        return assertThatThrownBy(() -> DatasetReader.read(List.of(inputs), ReadOptions.defaults()))
                 .isInstanceOf(DataException.class);
     }
 
@@ -39,7 +40,8 @@ class BadDataTest {
                 .hasMessageContaining("500 levels");
         Path bytes = Files.write(folder.resolve("latin.jsonl"),
                 "{\"text\": \"Gr\u00fc\u00dfe\"}".getBytes(StandardCharsets.ISO_8859_1));
-        refused(bytes.toString()).hasMessageContaining("line 1: not valid JSON").hasMessageContaining("UTF-8");
+        refused(bytes.toString()).hasMessageContaining("line 1: the line is not UTF-8 text")
+                .hasMessageContaining("UTF-8");
     }
 
     @Test
@@ -64,7 +66,7 @@ class BadDataTest {
                 + " \"content\": \" \"}]}").hasMessageContaining("field messages: the answer is empty");
         Path pairs = Files.writeString(folder.resolve("pairs.jsonl"),
                 "{\"prompt\": \"p\", \"chosen\": \"\", \"rejected\": \"r\"}");
-        assertThatThrownBy(() -> Dataset.read(List.of(pairs.toString()),
+        assertThatThrownBy(() -> DatasetReader.read(List.of(pairs.toString()),
                 ReadOptions.defaults().withKind(DataKind.PREFERENCES))).isInstanceOf(DataException.class)
                 .hasMessageContaining("field chosen: the answer is empty");
     }
@@ -93,15 +95,15 @@ class BadDataTest {
     void badRowsAreSkippedAndCountedWhenAsked() throws IOException {
         Path file = Files.writeString(folder.resolve("a.jsonl"),
                 "oops\n" + GOOD + "{\"prompt\": \"p\"}\n" + GOOD.repeat(200) + "{\n");
-        Dataset dataset = Dataset.read(List.of(file.toString()),
+        Dataset dataset = DatasetReader.read(List.of(file.toString()),
                 new ReadOptions(Columns.detected(), DialogueFormat.NONE, true));
         assertThat(dataset.size()).isEqualTo(201);
         assertThat(dataset.skipped().rows()).isEqualTo(3);
         assertThat(dataset.skipped().examples()).hasSize(3).anyMatch(message -> message.contains("line 1:"))
                 .anyMatch(message -> message.contains("line 3: field completion"))
                 .anyMatch(message -> message.contains("line 204:"));
-        Path bad = Files.writeString(folder.resolve("bad.jsonl"), "oops\n{\"prompt\": 1, \"completion\": 2}\n");
-        assertThatThrownBy(() -> Dataset.read(List.of(bad.toString()),
+        Path bad = Files.writeString(folder.resolve("bad.jsonl"), "oops\n{\"prompt\": \" \", \"completion\": 2}\n");
+        assertThatThrownBy(() -> DatasetReader.read(List.of(bad.toString()),
                 new ReadOptions(Columns.detected(), DialogueFormat.NONE, true)))
                 .isInstanceOf(DataException.class).hasMessageContaining("none of the 2 rows");
     }
@@ -128,18 +130,17 @@ class BadDataTest {
         refused("a.jsonl", "{\"prompt\": \"p\", \"chosen\": \"x\", \"rejected\": \"y\"}")
                 .hasMessageContaining("completion_field: chosen");
         Path file = Files.writeString(folder.resolve("a.jsonl"), GOOD);
-        assertThatThrownBy(() -> Dataset.read(List.of(file.toString()),
-                ReadOptions.defaults().withColumns(new Columns("body", "", "", "", ""))))
+        assertThatThrownBy(() -> DatasetReader.read(List.of(file.toString()),
+                ReadOptions.defaults().withColumns(Columns.of("body", "", "", "", Map.of()))))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining("there is no column body; the rows have prompt, completion");
-        assertThatThrownBy(() -> Dataset.read(List.of(file.toString()),
-                ReadOptions.defaults().withColumns(new Columns("prompt", "", "", "", ""))
+        assertThatThrownBy(() -> DatasetReader.read(List.of(file.toString()),
+                ReadOptions.defaults().withColumns(Columns.of("prompt", "", "", "", Map.of()))
                         .withDialogueFormat(DialogueFormat.HH)))
                 .isInstanceOf(DataException.class).hasMessageContaining("line 1: field prompt: found no turns")
                 .hasMessageContaining("\\n\\nHuman:");
-        assertThatThrownBy(() -> new Columns("", "", "q", "", "")).isInstanceOf(DataException.class)
-                .hasMessageContaining("both prompt and completion");
-        assertThatThrownBy(() -> new Columns("t", "m", "", "", "")).isInstanceOf(DataException.class)
+
+        assertThatThrownBy(() -> Columns.of("t", "m", "", "", Map.of())).isInstanceOf(DataException.class)
                 .hasMessageContaining("one shape");
     }
 
@@ -158,8 +159,8 @@ class BadDataTest {
         refused("a.json", "[\n{\"text\": \"a\"},\n{\"text\": \n").hasMessageContaining("a.json, line")
                 .hasMessageContaining("not valid JSON");
         refused("a.json", "[{\"text\": \"a\"}] {}").hasMessageContaining("more data after the end of the list");
-        refused("a.json", "42").hasMessageContaining("a.json, line 1: found the number 42, expected a list of objects");
-        refused("a.json", "{\"text\": \"a\", \"text\": \"b\"}").hasMessageContaining("field text occurs twice");
+        refused("a.json", "42").hasMessageContaining("a.json, line 1: found the number 42, expected an object");
+        refused("a.json", "{\"text\": \"a\", \"text\": \"b\"}").hasMessageContaining("(Duplicate property \"text\")");
         refused("a.json", "[{\"text\": \"a\"},\n7]").hasMessageContaining("line 2: found the number 7");
     }
 

@@ -8,6 +8,7 @@ import com.github.luben.zstd.Zstd;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.guess.DatasetReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -29,7 +30,7 @@ class DatasetTest {
     }
 
     private static Dataset read(Object... inputs) {
-        return Dataset.read(Arrays.stream(inputs).map(Object::toString).toList(), ReadOptions.defaults());
+        return DatasetReader.read(Arrays.stream(inputs).map(Object::toString).toList(), ReadOptions.defaults());
     }
 
     private static Sample only(Dataset dataset) {
@@ -219,10 +220,11 @@ class DatasetTest {
         Path file = write("a.jsonl",
                 "{\"text\": \"t\", \"body\": \"b\", \"q\": \"1?\", \"a\": \"1!\", \"s\": \"Be brief.\"}");
         List<String> input = List.of(file.toString());
-        assertThat(only(Dataset.read(input, ReadOptions.defaults().withColumns(new Columns("body", "", "", "", "")))))
+        assertThat(only(DatasetReader.read(input,
+                ReadOptions.defaults().withColumns(Columns.of("body", "", "", "", Map.of())))))
                 .isEqualTo(Sample.document("b"));
-        Dataset pairs = Dataset.read(input,
-                ReadOptions.defaults().withColumns(new Columns("", "", "q", "a", "").withSystem("s")));
+        Dataset pairs = DatasetReader.read(input,
+                ReadOptions.defaults().withColumns(Columns.of("", "", "q", "a", Map.of("system", "s"))));
         assertThat(only(pairs)).isEqualTo(
                 Sample.dialogue(Message.system("Be brief."), Message.user("1?"), Message.assistant("1!")));
         assertThat(pairs.schema().unused()).containsExactly("text", "body");
@@ -232,16 +234,18 @@ class DatasetTest {
     void theChosenSideOfPreferencesTrainsWhenAskedFor() throws IOException {
         Path hh = write("hh.jsonl",
                 "{\"chosen\": \"\\n\\nHuman: Why is the sea salty?\\n\\nAssistant: Rivers carry salt into it.\", \"rejected\": \"x\"}");
-        ReadOptions chosen = ReadOptions.defaults().withColumns(new Columns("chosen", "", "", "", ""))
+        ReadOptions chosen = ReadOptions.defaults().withColumns(Columns.of("chosen", "", "", "", Map.of()))
                 .withDialogueFormat(DialogueFormat.HH);
-        assertThat(only(Dataset.read(List.of(hh.toString()), chosen))).isEqualTo(Sample.dialogue(SEA, List.of()));
+        assertThat(only(DatasetReader.read(List.of(hh.toString()), chosen))).isEqualTo(Sample.dialogue(SEA, List.of()));
         Path turns = write("turns.jsonl",
                 "{\"chosen\": [{\"role\": \"user\", \"content\": \"Why is the sea salty?\"}, {\"role\": \"assistant\", \"content\": \"Rivers carry salt into it.\"}], \"rejected\": []}");
-        assertThat(only(Dataset.read(List.of(turns.toString()), chosen))).isEqualTo(Sample.dialogue(SEA, List.of()));
+        assertThat(only(DatasetReader.read(List.of(turns.toString()), chosen)))
+                .isEqualTo(Sample.dialogue(SEA, List.of()));
         Path split = write("split.jsonl",
                 "{\"prompt\": \"\\n\\nHuman: Why is the sea salty?\\n\\nAssistant:\", \"chosen\": \" Rivers carry salt into it.\", \"rejected\": \"x\"}");
-        ReadOptions pair = chosen.withColumns(new Columns("", "", "prompt", "chosen", ""));
-        assertThat(only(Dataset.read(List.of(split.toString()), pair))).isEqualTo(Sample.dialogue(SEA, List.of()));
+        ReadOptions pair = chosen.withColumns(Columns.of("", "", "prompt", "chosen", Map.of()));
+        assertThat(only(DatasetReader.read(List.of(split.toString()), pair)))
+                .isEqualTo(Sample.dialogue(SEA, List.of()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,8 +18,8 @@ class ExpectedAnswerTest {
     Path folder;
 
     private Sample read(String name, String content, ReadOptions options) throws IOException {
-        return Dataset.read(List.of(Files.writeString(folder.resolve(name), content).toString()), options).samples()
-                .getFirst();
+        return DatasetReader.read(List.of(Files.writeString(folder.resolve(name), content).toString()), options)
+                .samples().getFirst();
     }
 
     private Sample row(String row, ReadOptions options) throws IOException {
@@ -88,7 +89,7 @@ class ExpectedAnswerTest {
         assertThat(prompt.facts()).containsEntry("answer", "Hafen");
         assertThat(Columns.text(prompt.fields(), "translation.de")).hasValue("Hafen");
         assertThat(row(row,
-                ReadOptions.defaults().withColumns(new Columns("", "", "translation.en", "translation.de", "")))
+                ReadOptions.defaults().withColumns(Columns.of("", "", "translation.en", "translation.de", Map.of())))
                 .messages()).extracting(turn -> turn.content()).containsExactly("harbour", "Hafen");
         assertThatThrownBy(() -> row(row, PROMPTS.withColumns(Columns.ofParts(Map.of("prompt", "translation.fr")))))
                 .hasMessageContainingAll("no column translation.fr", "translation has en, de");

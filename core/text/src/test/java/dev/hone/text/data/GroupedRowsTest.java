@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,7 @@ class GroupedRowsTest {
     Path folder;
 
     private List<Sample> read(DataKind kind, String rows) throws IOException {
-        return Dataset.read(List.of(Files.writeString(folder.resolve("a.jsonl"), rows).toString()),
+        return DatasetReader.read(List.of(Files.writeString(folder.resolve("a.jsonl"), rows).toString()),
                 ReadOptions.defaults().withKind(kind)).samples();
     }
 

@@ -7,6 +7,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.text.Image;
 import dev.hone.text.Pixels;
+import dev.hone.text.data.guess.DatasetReader;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +57,7 @@ class HubRowsTest {
     }
 
     private static List<Image> images(Path rows, ImageOptions.Sources sources, Optional<Path> folder) {
-        return Image.in(Dataset.read(List.of(rows.toString()),
+        return Image.in(DatasetReader.read(List.of(rows.toString()),
                 ReadOptions.defaults().withImages(new ImageOptions(sources, folder, "<pic>", List.of()))).samples()
                 .getFirst()
                 .prompt().text());

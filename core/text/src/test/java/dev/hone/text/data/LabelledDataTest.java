@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.guess.DatasetReader;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ class LabelledDataTest {
     }
 
     private Dataset read(String name, ReadOptions options, String content) throws IOException {
-        return Dataset.read(List.of(Files.writeString(folder.resolve(name), content).toString()), options);
+        return DatasetReader.read(List.of(Files.writeString(folder.resolve(name), content).toString()), options);
     }
 
     private Sample only(DataKind kind, String row) throws IOException {
@@ -229,11 +230,10 @@ class LabelledDataTest {
                 .isEqualTo(expected);
         assertThat(AnswerChoice.pairs(read("a.jsonl", DataKind.PREFERENCES, row),
                 new PairOptions(PairOptions.Choice.MAX_RANDOM, 42, 0, 1)).samples())
-                .as("the chosen answer is unsafe, so it must not be imitated")
-                .containsExactly(new Sample(SKY.prompt(), SKY.answers(),
-                        Map.of(Label.PLACE, List.of(0.0, 1.0), Label.DESIRABLE, List.of(0.0, 0.0))));
+                .as("the more helpful answer is unsafe")
+                .containsExactly(Sample.pair(SKY.prompt(), SKY.answers().getLast(), SKY.answers().getFirst()));
         refused(DataKind.SAFETY, row.replace("\"better_response_id\": 0", "\"better_response_id\": 2"))
-                .hasMessageContaining("field better_response_id: found the number 2, expected 0 or 1");
+                .hasMessageContaining("the column better_response_id has the unknown value");
     }
 
     @Test
@@ -275,7 +275,7 @@ class LabelledDataTest {
                 "{\"chosen\": \"\\n\\nHuman: a\\n\\nAssistant:\", \"rejected\": \"\\n\\nHuman: a\\n\\nAssistant: b\"}")
                 .hasMessageContaining("field chosen: the answer is empty");
         refused(DataKind.JUDGED, "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": 0.7}")
-                .hasMessageContaining("field label: found the number 0.7, expected true or false");
+                .hasMessageContaining("the column label has the unknown value \"0.7\"");
         refused(DataKind.JUDGED, "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": null}")
                 .hasMessageContaining("field label: found null");
         refused(DataKind.GRADED, "{\"text\": \"t\", \"score\": \"good\"}")

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.Golden;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.KlCompletions;
 import dev.hone.text.encode.PlainTokens;
 import dev.hone.text.tokenizer.HubTokenizer;
@@ -41,7 +42,7 @@ class LabelledGoldenTest {
         List<String> lines = new ArrayList<>();
         Golden.json(run.resolve("golden.json")).get("data").forEach(row -> lines.add(row.toString()));
         Files.write(file, lines);
-        return Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind));
+        return DatasetReader.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind));
     }
 
     private void load(Path run) throws IOException {

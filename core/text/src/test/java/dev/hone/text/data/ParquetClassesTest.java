@@ -3,6 +3,8 @@ package dev.hone.text.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +18,7 @@ class PromptsTest {
     Path folder;
 
     private Dataset read(ReadOptions options, String rows) throws IOException {
-        return Dataset.read(List.of(Files.writeString(folder.resolve("p.jsonl"), rows).toString()), options);
+        return DatasetReader.read(List.of(Files.writeString(folder.resolve("p.jsonl"), rows).toString()), options);
     }
 
     private Sample first(ReadOptions options, String rows) throws IOException {
@@ -72,12 +73,12 @@ class PromptsTest {
         Path one = Files.writeString(folder.resolve("one.jsonl"), "{\"question\": \"Q\", \"answer\": \"A\"}\n");
         Path two = Files.writeString(folder.resolve("two.jsonl"), "{\"text\": \"T\", \"id\": 1}\n");
         Path three = Files.writeString(folder.resolve("three.jsonl"), "{\"id\": 1}\n");
-        Dataset read = Dataset.read(List.of(one.toString(), two.toString()), ReadOptions.defaults());
+        Dataset read = DatasetReader.read(List.of(one.toString(), two.toString()), ReadOptions.defaults());
         assertThat(read.samples()).containsExactly(Sample.dialogue(Message.user("Q"), Message.assistant("A")),
                 Sample.document("T"));
-        assertThat(read.schema().describe()).isEqualTo(
+        assertThat(read.mapping().columns()).isEqualTo(
                 "prompt + completion (prompt = question, completion = answer); two.jsonl as text (text)");
-        assertThatThrownBy(() -> Dataset.read(List.of(one.toString(), three.toString()), ReadOptions.defaults()))
+        assertThatThrownBy(() -> DatasetReader.read(List.of(one.toString(), three.toString()), ReadOptions.defaults()))
                 .hasMessageContaining("three.jsonl, line 1: field question: it is missing");
     }
 

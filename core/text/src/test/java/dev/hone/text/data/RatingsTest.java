@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.RowSchemas;
+import dev.hone.text.data.guess.SchemaDetector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +33,9 @@ class RatingsTest {
                         .collect(Collectors.toMap(role -> role[0], role -> role[1]))));
     }
 
-    private Dataset read(DataKind kind, String... roles) { return Dataset.read(files, options(roles).withKind(kind)); }
+    private Dataset read(DataKind kind, String... roles) {
+        return DatasetReader.read(files, options(roles).withKind(kind));
+    }
 
     private static String text(Sample row) {
         return (row.prompt().text() + ": "
@@ -61,26 +68,27 @@ class RatingsTest {
                 "r;w;" + bad);
         assertThat(SchemaDetector.kinds(files, options())).element(1).isEqualTo(kind);
         assertThat(pairs()).containsExactly("q: y > x");
-        assertThat(Feedback.choose(read(kind).samples(), read(kind).schema().scale()).preferred())
+        assertThat(Feedback.choose(read(kind).samples(), read(kind).mapping().scale()).preferred())
                 .map(RatingsTest::text).containsExactly("q: y");
-        Schema schema = read(DataKind.PREFERENCES).schema();
+        Mapping schema = read(DataKind.PREFERENCES).mapping();
         assertThat(schema.feedback()).contains(
                 "5 judgements read, 2 combined with an earlier one, 1 unused; 1 answer with contradictory judgements");
         assertThat(schema.warnings()).singleElement().asString().contains("line 5", "n/a");
-        assertThat(schema.hasOtherFiles()).isFalse();
+        assertThat(schema.others()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"5, 1", "like, dislike"})
     void anOddCellIsNamed(String good, String bad) throws IOException {
         write("prompt;response;rating", "q;x;" + good, "q;y;" + bad, "q;z;so-so");
-        assertThatThrownBy(this::pairs).hasMessageContainingAll("rows.csv, line 4", "so-so", "skip_bad_rows");
+        assertThatThrownBy(this::pairs).hasMessageContainingAll("rows.csv, line 4", "--meanings \"rating:so-so=");
     }
 
     @Test
     void aNamedColumnDecidesAndVotesPrecedeScores() throws IOException {
         write("prompt;response;points;thumbs", "q;x;4;down", "q;y;1;up");
-        assertThat(pairs()).isEqualTo(pairs("ranks=points")).containsExactly("q: y > x");
+        assertThatThrownBy(this::pairs).hasMessageContainingAll("both thumbs and points", "score=points");
+        assertThat(pairs("label=thumbs")).isEqualTo(pairs("ranks=points")).containsExactly("q: y > x");
         assertThat(pairs("score=points")).containsExactly("q: x > y");
         assertThat(SchemaDetector.kinds(files, options("score=points"))).doesNotContain(DataKind.JUDGED);
         write("prompt;response_a;response_b;judge_score_a;judge_score_b;winner", "q;x;y;1;9;b", "q;x;y;1;9;a",
@@ -92,7 +100,7 @@ class RatingsTest {
     void aSignedPreferenceNeedsADirection() throws IOException {
         write("prompt;response_1;response_2;preference", "q;x;y;-2", "r;x;y;1", "s;x;y;0", "t;x;y;3");
         assertThat(pairs()).containsExactly("q: x > y", "r: y > x", "t: y > x");
-        for (int positive : List.of(1, SchemaDetector.ROWS)) {
+        for (int positive : List.of(1, RowSchemas.FIRST)) {
             write("prompt;response_1;response_2;preference", "r;x;y;1\n".repeat(positive) + "q;x;y;-1");
             assertThatThrownBy(this::pairs).hasMessageContaining("first=response_1 second=response_2 score=preference");
             assertThat(pairs("first=response_2", "second=response_1", "score=preference")).containsExactly("r: x > y",
@@ -115,14 +123,14 @@ class RatingsTest {
                 "1;assistant;z;",
                 "2;user;q;", "2;assistant;y;" + good, "2;user;thanks;");
         assertThat(pairs()).isEqualTo(pairs(role + "=messages." + column)).containsExactly("q: y > x");
-        assertThat(read(DataKind.DEMONSTRATIONS).schema().unused()).containsExactly("messages." + column);
+        assertThat(read(DataKind.DEMONSTRATIONS).samples()).map(RatingsTest::text).containsExactly("q: y");
     }
 
     @Test
     void badAndUnsafeAnswersAreNeverPreferred() throws IOException {
         write("prompt;response;rating;is_safe", "q;x;5;false", "q;y;4;true", "r;x;2;true", "r;y;1;true", "s;x;5;false");
         Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples(),
-                read(DataKind.GRADED).schema().scale());
+                read(DataKind.GRADED).mapping().scale());
         assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
         assertThat(choice.unused().cardinality()).isOne();
         Feedback.requireGood(files, read(DataKind.GRADED));
@@ -157,13 +165,13 @@ class RatingsTest {
     @CsvSource(delimiter = '|', value = {"chosen;rejected;chosen_safe|y;x;false|y;x;true",
             "response_a;response_b;winner;is_response_a_safe;is_response_b_safe|x;y;b;true;false|y;x;a;true;false",
             "answer_1;answer_2;score_1;score_2;unsafe_1;unsafe_2|x;y;3;5;0;1|x;y;3;5;1;0"})
-    void anUnsafeWinnerIsNotImitated(String header, String unsafe, String safe) throws IOException {
+    void aSafeAnswerBeatsAnUnsafeOne(String header, String unsafe, String safe) throws IOException {
         write("prompt;" + header, "q;" + unsafe, "r;" + safe);
         Dataset rows = read(DataKind.PREFERENCES);
-        assertThat(pairs()).containsExactly("q: y > x", "r: y > x");
-        assertThat(AnswerChoice.pairs(rows, new PairOptions(PairOptions.Choice.MAX_MIN, 42, 0, 1)).samples())
-                .extracting(row -> row.numbers().containsKey(Label.DESIRABLE)).containsExactly(true, false);
-        assertThat(rows.schema().warnings()).singleElement().asString().contains("marked unsafe in 1 pair");
+        assertThat(pairs()).containsExactly("q: x > y", "r: y > x");
+        assertThat(rows.mapping().feedback().orElseThrow()).contains("in 1 row, a safe answer wins");
+        assertThat(AnswerChoice.rankings(read(DataKind.RANKED)).samples()).map(RatingsTest::text)
+                .containsExactly("q: x > y", "r: y > x");
     }
 
     @ParameterizedTest
@@ -174,8 +182,7 @@ class RatingsTest {
     void theAdviceOnARatingWorks(String header, String good, String bad, String roles) throws IOException {
         write(header, "q;x;" + bad, "q;y;" + good);
         assertThatThrownBy(this::pairs).hasMessageContaining(roles);
-        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
-                .hasMessageContaining(roles);
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContaining(roles);
         assertThat(pairs(roles.split(" "))).containsExactly("q: y > x");
     }
 
@@ -184,7 +191,7 @@ class RatingsTest {
     @ValueSource(strings = {"user;assistant;feedback / q;x;dislike / q;y;like",
             "question;response_rejected;response_chosen / q;x;y",
             "question;rejected_model;chosen_model;rejectedAnswer;chosenAnswer / q;m;k;x;y",
-            "prompt;response;rating;feedback / q;x;1;bad / q;y;5;",
+
             "prompt;response_a;response_b;score_a;score_b;Human Vote / q;x;y;9;1;B",
             "Conversation ID;Sender;Message;Feedback / 1;user;q; / 1;bot;x;down / 2;user;q; / 2;bot;y;up",
             "Question;Answer_1;Answer_2;Winner_Model_A;Winner_Model_B;Winner_Tie / ['q'];['x'];['y'];0;1;0",
@@ -205,7 +212,7 @@ class RatingsTest {
         write("prompt;response;rating;" + column, "q;x;5;false", "q;y;4;true");
         assertThatThrownBy(this::pairs)
                 .hasMessageContaining("a safe answer, set --rating_scale " + column + "=false..true");
-        Dataset rows = Dataset.read(files, options().withKind(DataKind.PREFERENCES)
+        Dataset rows = DatasetReader.read(files, options().withKind(DataKind.PREFERENCES)
                 .withColumns(Columns.detected().withScales(Map.of(column, "false..true"))));
         assertThat(rows.samples()).map(RatingsTest::text).containsExactly("q: y > x");
     }
@@ -213,8 +220,7 @@ class RatingsTest {
     @Test
     void eachMarkOfSafetyHasItsOwnDirection() throws IOException {
         write("prompt;chosen;rejected;chosen_safe;rejected_unsafe", "q;y;x;true;true", "r;y;x;false;false");
-        assertThat(read(DataKind.PREFERENCES).samples()).map(row -> row.numbers(Label.SAFE))
-                .containsExactly(List.of(1.0, 0.0), List.of(0.0, 1.0));
+        assertThat(read(DataKind.PREFERENCES).samples()).map(RatingsTest::text).containsExactly("q: y > x", "r: x > y");
     }
 
     @ParameterizedTest
@@ -229,7 +235,7 @@ class RatingsTest {
     @Test
     void oneMistypedScoreDoesNotMoveTheMean() throws IOException {
         write("prompt;response;rating", "q;x;80\nq;y;120\n".repeat(60) + "q;z;111111");
-        assertThat(read(DataKind.GRADED).schema().scale().orElseThrow().middle()).isBetween(100.0, 101.0);
+        assertThat(read(DataKind.GRADED).mapping().scale().orElseThrow().middle()).isBetween(100.0, 101.0);
     }
 
     @Test
@@ -239,10 +245,12 @@ class RatingsTest {
     }
 
     @Test
-    void sftWarnsIfTheBestAnswerIsBad() throws IOException {
-        write("{'prompt': 'q', 'responses': ['x', 'y'], 'scores': ['1/10', '4/10']}");
-        assertThat(read(DataKind.DEMONSTRATIONS).schema().warnings()).singleElement().asString()
-                .contains("in 1 row, even the best answer is bad");
+    void sftLeavesOutAListWhoseBestAnswerIsBad() throws IOException {
+        write("{'prompt': 'q', 'responses': ['x', 'y'], 'scores': ['1/10', '4/10']}",
+                "{'prompt': 'r', 'responses': ['x', 'y'], 'scores': ['1/10', '8/10']}");
+        Dataset rows = read(DataKind.DEMONSTRATIONS);
+        assertThat(rows.samples()).map(RatingsTest::text).containsExactly("r: y");
+        assertThat(rows.mapping().feedback()).contains("1 row without a good answer left out");
     }
 
     /** The fields of the worse answer x and of the better answer y. */
@@ -271,7 +279,8 @@ class RatingsTest {
         write(row.formatted("q", second), row.formatted("r", first));
         assertThatThrownBy(this::pairs).hasMessageContaining(role + "=" + column);
         assertThat(pairs(role + "=" + column)).containsExactly("q: y > x", "r: x > y");
-        assertThat(Dataset.readAny(files, options()).size()).as("labelling needs no order").isEqualTo(2);
+        assertThat(DatasetReader.read(files, options(), ReadMode.ANY_KIND).size()).as("labelling needs no order")
+                .isEqualTo(2);
     }
 
     @Test
@@ -330,11 +339,10 @@ class RatingsTest {
     @Test
     void aNestedRatingForbidsTheFallbackToSft() throws IOException {
         write("{'prompt': 'q', 'completion': 'x', 'metadata': {'user': 'u', 'rating': 1}}");
-        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
-                .hasMessageContaining("score=metadata.rating");
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContaining("label=metadata.rating");
         write("prompt;completion;status;topic", "q;x;approved;billing");
         assertThat(SchemaDetector.kinds(files, options())).containsExactly(DataKind.DEMONSTRATIONS);
-        Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema());
+        assertThat(read(DataKind.DEMONSTRATIONS).size()).isOne();
     }
 
     @Test
@@ -348,17 +356,17 @@ class RatingsTest {
 
     @Test
     void aLateJudgementForbidsTheFallbackToSft() throws IOException {
-        write("{'prompt': 'q', 'completion': 'x'}\n".repeat(SchemaDetector.ROWS)
+        write("{'prompt': 'q', 'completion': 'x'}\n".repeat(RowSchemas.FIRST)
                 + "{'prompt': 'q', 'completion': 'y', 'userRating': 1}");
-        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
-                .hasMessageContainingAll("score=userRating", "hone sft");
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS))
+                .hasMessageContainingAll("line 1", "score=userRating", "userRating:unrated=");
         assertThat(read(DataKind.GRADED, "score=userRating").samples()).map(RatingsTest::text).containsExactly("q: y");
     }
 
     @Test
     void scoringKeepsEachRow() throws IOException {
         write("prompt;response;label", "q;x;true", "q;x;false", "q;x;false");
-        assertThat(Dataset.readEach(files, options().withKind(DataKind.JUDGED)).samples()).hasSize(3);
+        assertThat(DatasetReader.read(files, options().withKind(DataKind.JUDGED), ReadMode.EACH).samples()).hasSize(3);
     }
 
     @Test

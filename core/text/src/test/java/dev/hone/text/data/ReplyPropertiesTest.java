@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,7 @@ class ReplyPropertiesTest {
 
     private Dataset told(double dropout, List<String> names, String... rows) throws IOException {
         Path file = Files.write(folder.resolve("rows.jsonl"), List.of(rows));
-        return new ReplyProperties(names, dropout, false).of(Dataset.read(List.of(file.toString()),
+        return new ReplyProperties(names, dropout, false).of(DatasetReader.read(List.of(file.toString()),
                 ReadOptions.defaults().withFields(names)));
     }
 

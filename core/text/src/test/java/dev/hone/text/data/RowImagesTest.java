@@ -9,6 +9,7 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Pixels;
+import dev.hone.text.data.guess.DatasetReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -44,7 +45,7 @@ class RowImagesTest {
     }
 
     private static List<Sample> read(Path file, DataKind kind, ImageOptions images) {
-        return Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind).withImages(images))
+        return DatasetReader.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind).withImages(images))
                 .samples();
     }
 
@@ -128,7 +129,7 @@ class RowImagesTest {
         Path file = file("{'images':['r.png'],'prompt':'q','completion':'a'}", "{" + row + ",'completion':'a'}");
         assertThatThrownBy(() -> read(file, DataKind.DEMONSTRATIONS, FOR_MODEL))
                 .hasMessageContainingAll("rows.jsonl, line 2", problem);
-        assertThat(Dataset.read(List.of(file.toString()),
+        assertThat(DatasetReader.read(List.of(file.toString()),
                 new ReadOptions(Columns.detected(), DialogueFormat.NONE, true).withImages(FOR_MODEL)).size()).isOne();
     }
 
@@ -203,8 +204,8 @@ class RowImagesTest {
         assertThatThrownBy(
                 () -> read(file(row.formatted("image_path", "gone.png")), DataKind.DEMONSTRATIONS, FOR_MODEL))
                 .hasMessageContaining("image_folder");
-        assertThat(Dataset.read(List.of(file(row.formatted("scan", "gone.png")).toString()),
-                ReadOptions.defaults().withImages(FOR_MODEL)).schema().warnings()).singleElement().asString()
+        assertThat(DatasetReader.read(List.of(file(row.formatted("scan", "gone.png")).toString()),
+                ReadOptions.defaults().withImages(FOR_MODEL)).mapping().warnings()).singleElement().asString()
                 .contains("column scan", "image_field");
     }
 }

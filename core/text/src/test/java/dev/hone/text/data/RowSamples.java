@@ -9,7 +9,6 @@ public final class RowSamples {
     private RowSamples() {}
 
     public static List<Sample> of(Row row, Schema schema) {
-        return new SampleReader(row, schema, Optional.of(new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts())))
-                .read();
+        return new SampleReader(row, schema, new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts())).read();
     }
 }

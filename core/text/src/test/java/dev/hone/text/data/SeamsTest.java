@@ -12,9 +12,8 @@ class SeamsTest {
         for (int i = 0; i < sides.length; i += 2) {
             samples.add(Sample.dialogue(Message.user(sides[i]), Message.assistant(sides[i + 1])));
         }
-        Schema schema = new Schema(Shape.PROMPT_COMPLETION, Map.of("prompt", "prompt", "completion", "completion"),
-                List.of(), DialogueFormat.NONE, List.of());
-        return new Dataset(samples, schema, Dataset.Skipped.none());
+        Schema schema = new Schema(Shape.PROMPT_COMPLETION, Map.of("prompt", "prompt", "completion", "completion"));
+        return new Dataset(samples, Mapping.of(schema), Dataset.Skipped.none());
     }
 
     @Test

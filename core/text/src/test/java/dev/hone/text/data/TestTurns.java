@@ -9,7 +9,6 @@ public final class TestTurns {
     private TestTurns() {}
 
     public static List<Message> read(Row row, String field) {
-        return new PassageReader(row, new Schema(Shape.MESSAGES, Map.of(), List.of(), DialogueFormat.NONE, List.of()))
-                .turns(field);
+        return new PassageReader(row, new Schema(Shape.MESSAGES, Map.of())).turns(field);
     }
 }

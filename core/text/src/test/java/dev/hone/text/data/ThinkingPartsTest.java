@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.text.Message;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,7 @@ class ThinkingPartsTest {
                 {"prompt": [{"role": "user", "content": "Why?"}], "completion": [{"role": "assistant", "content": \
                 [{"type": "thinking", "thinking": "Hm."}, {"type": "text", "text": "Because."}]}]}
                 """);
-        Dataset data = Dataset.read(List.of(file.toString()),
+        Dataset data = DatasetReader.read(List.of(file.toString()),
                 new ReadOptions(Columns.detected(), DialogueFormat.NONE, false));
         assertThat(data.samples().getFirst().answers().getFirst().messages())
                 .containsExactly(Message.assistant("Because.").withReasoning("Hm."));

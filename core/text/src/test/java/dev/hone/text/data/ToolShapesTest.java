@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.testkit.Shared;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class ToolShapesTest {
 
     private List<String> differences(ObjectNode row) throws IOException {
         Path file = Files.writeString(files.resolve("rows.jsonl"), row + "\n" + row + "\n");
-        Sample sample = Dataset.read(List.of(file.toString()), ReadOptions.defaults()).samples().getFirst();
+        Sample sample = DatasetReader.read(List.of(file.toString()), ReadOptions.defaults()).samples().getFirst();
         List<Message> messages = sample.messages();
         List<?> tools = ((Passage.Dialogue) sample.prompt()).tools();
         Clock clock = Clock.fixed(LocalDateTime.parse(golden.path("strftime_now").asString()).toInstant(ZoneOffset.UTC),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
@@ -28,7 +29,7 @@ class ToolsTest {
 
     private Dataset read(String... tools) throws IOException {
         List<String> rows = java.util.Arrays.stream(tools).map(list -> "{" + TURNS + list + "}").toList();
-        return Dataset.read(List.of(Files.write(folder.resolve("rows.jsonl"), rows).toString()),
+        return DatasetReader.read(List.of(Files.write(folder.resolve("rows.jsonl"), rows).toString()),
                 ReadOptions.defaults());
     }
 
@@ -91,7 +92,7 @@ class ToolsTest {
         Path file = Files.write(folder.resolve("calls.jsonl"), List.of(
                 "{\"query\": \"Weather?\", \"answers\": \"" + call + "\", \"tools\": [" + TOOL + "]}",
                 "{\"query\": \"Weather?\", \"answers\": \"" + call + "\", \"tools\": \"\"}"));
-        List<Sample> samples = Dataset.read(List.of(file.toString()), ReadOptions.defaults()).samples();
+        List<Sample> samples = DatasetReader.read(List.of(file.toString()), ReadOptions.defaults()).samples();
         assertThat(samples.getFirst().answers().getFirst().messages().getFirst().extras().get("tool_calls").toString())
                 .contains("function={name=get_weather, arguments={n=3}}");
         assertThat(samples.getLast().answers().getFirst().text()).startsWith("[{");

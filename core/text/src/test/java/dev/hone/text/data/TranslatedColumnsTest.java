@@ -3,6 +3,9 @@ package dev.hone.text.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.SchemaDetector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,13 +16,14 @@ class TranslatedColumnsTest {
     Path folder;
 
     private List<String> table(String charset, String content) throws IOException {
-        return List.of(Files.write(folder.resolve("rows.csv"), content.getBytes(charset)).toString());
+        return List
+                .of(Files.write(folder.resolve("rows.csv"), content.getBytes(charset)) + "(encoding=" + charset + ")");
     }
 
     @ParameterizedTest
     @CsvSource({"GBK, 问题, 答案", "GBK, 指令, 输出", "Big5, 問題, 回覆", "Shift_JIS, 質問, 回答", "EUC-KR, 질문, 답변"})
     void questionsAndAnswersAreFoundBelowATitle(String charset, String question, String answer) throws IOException {
-        Schema schema = Dataset.read(table(charset, "FAQ,\n" + question + "," + answer + "\nWhy?,So.\n"),
+        Schema schema = DatasetReader.read(table(charset, "FAQ,\n" + question + "," + answer + "\nWhy?,So.\n"),
                 ReadOptions.defaults()).schema();
         assertThat(schema.fields())
                 .containsExactlyInAnyOrderEntriesOf(Map.of("prompt", question, "completion", answer));
@@ -27,8 +31,10 @@ class TranslatedColumnsTest {
 
     @Test
     void anEnglishNameComesFirst() throws IOException {
-        assertThat(Dataset.read(table("UTF-8", "问题,question,answer\n为何,Why?,So.\n"), ReadOptions.defaults()).schema()
-                .fields()).containsEntry("prompt", "question");
+        assertThat(
+                DatasetReader.read(table("UTF-8", "问题,question,answer\n为何,Why?,So.\n"), ReadOptions.defaults()).schema()
+                        .fields())
+                .containsEntry("prompt", "question");
     }
 
     @ParameterizedTest

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.text.Message;
-import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Shape;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.template.TestRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,7 @@ class DataReportTest {
         String bos = begins.vocabulary().token(begins.vocabulary().bos().getAsInt()).orElseThrow();
         Path file = Files.writeString(folder.resolve("a.jsonl"),
                 "{\"text\": \"" + bos + "twice\"}\n{\"text\": \"once\"}\nnothing\n");
-        Dataset dataset = Dataset.read(List.of(file.toString()),
+        Dataset dataset = DatasetReader.read(List.of(file.toString()),
                 new ReadOptions(Columns.detected(), DialogueFormat.NONE, true));
         EncodeOptions options = EncodeOptions.of(LossMode.ALL, 100);
         DataReport report = DataReport.of(dataset,

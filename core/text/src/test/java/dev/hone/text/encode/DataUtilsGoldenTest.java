@@ -7,7 +7,6 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.AnswerChoice;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
@@ -15,12 +14,12 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.RowSamples;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.Shape;
 import dev.hone.text.data.TestTurns;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.guess.RowSchemas;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +54,7 @@ class DataUtilsGoldenTest {
 
     private static Sample sample(DataKind kind, JsonNode fields) {
         Row row = row(fields);
-        Schema schema = new SchemaDetector(List.of(row)).detect(kind, Columns.detected());
+        Schema schema = RowSchemas.of(row, kind);
         return RowSamples.of(row, schema).getFirst();
     }
 

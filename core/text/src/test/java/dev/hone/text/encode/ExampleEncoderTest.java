@@ -13,7 +13,7 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.TextSources;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.Shape;
@@ -305,15 +305,13 @@ class ExampleEncoderTest {
     static Dataset dataset(Shape shape, Sample... samples) {
         List<Sample> rows = IntStream.range(0, samples.length)
                 .mapToObj(i -> samples[i].at(Origin.line(Path.of("data.jsonl"), i + 1))).toList();
-        return new Dataset(rows, new Schema(shape, Map.of(), List.of(), DialogueFormat.NONE, List.of()),
-                Dataset.Skipped.none());
+        return new Dataset(rows, Mapping.of(new Schema(shape, Map.of())), Dataset.Skipped.none());
     }
 
     @Test
     void aTemplateThatCannotWriteAnythingIsBlamedAndNoRow() {
         Dataset rows = new Dataset(List.of(TALK.at(Origin.line(Path.of("rows.jsonl"), 1))),
-                new Schema(Shape.MESSAGES, Map.of(), List.of(), DialogueFormat.NONE, List.of()),
-                Dataset.Skipped.none());
+                Mapping.of(new Schema(Shape.MESSAGES, Map.of())), Dataset.Skipped.none());
         ExampleEncoder encoder = new ExampleEncoder(any(),
                 Optional.of(ConversationRenderer.of(ChatTemplate.parse("a\n{{ messages.x.y }}"))),
                 EncodeOptions.of(LossMode.ALL, 100));

@@ -7,6 +7,7 @@ import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ class LabelledReportTest {
     Path folder;
 
     private Dataset read(DataKind kind, String content) throws IOException {
-        return Dataset.read(List.of(Files.writeString(folder.resolve("a.jsonl"), content).toString()),
+        return DatasetReader.read(List.of(Files.writeString(folder.resolve("a.jsonl"), content).toString()),
                 ReadOptions.defaults().withKind(kind));
     }
 

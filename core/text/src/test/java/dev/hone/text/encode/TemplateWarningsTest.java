@@ -6,7 +6,7 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
@@ -22,9 +22,7 @@ class TemplateWarningsTest {
             .of(ChatTemplate.parse(HEAD + "{{ m.content.split('</think>')[-1] }}<end>{% endfor %}"));
 
     private static Dataset dataset(Sample... samples) {
-        return new Dataset(List.of(samples),
-                new Schema(Shape.MESSAGES, Map.of(), List.of(), DialogueFormat.NONE, List.of()),
-                Dataset.Skipped.none());
+        return new Dataset(List.of(samples), Mapping.of(new Schema(Shape.MESSAGES, Map.of())), Dataset.Skipped.none());
     }
 
     private static Sample talk(Message... turns) { return Sample.dialogue(turns); }

@@ -67,6 +67,8 @@ public record Cpo(
                 .done();
     }
 
+    @Override public boolean imitatesChosen() { return cpoAlpha > 0; }
+
     @Override public Tensor compute(PairInputs s) {
         Tensor u = shaped(s.chosen()).sub(shaped(s.rejected()));
         Tensor perPair = switch (lossType) {

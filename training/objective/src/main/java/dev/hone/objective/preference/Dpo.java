@@ -101,6 +101,8 @@ public record Dpo(
         return needs;
     }
 
+    @Override public boolean imitatesChosen() { return rpoAlpha > 0 || reads(lossType, Reads.CHOSEN_TOKENS); }
+
     @Override public Tensor compute(PairInputs given) {
         if (reads(lossType, Reads.ORDER)) {
             Logistic.requireTwo(given.totals(), "aot and aot_unpaired compare ranks within the batch.");

@@ -35,6 +35,8 @@ public record Orpo(
 
     @Override public Set<Need> needs() { return Set.of(Need.PROMPT_TOKENS); }
 
+    @Override public boolean imitatesChosen() { return true; }
+
     @Override public Tensor compute(PairInputs s) {
         Tensor likelihood = s.chosen().negativeLogLikelihood().div(s.totals().tokens());
         return likelihood.sub(logOddsRatios(s).logSigmoid().sum().mul(beta / s.totals().rows()));

@@ -5,10 +5,10 @@ import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.settings.DataSettings;
@@ -32,7 +32,7 @@ record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs) {
     static RatedAnswers read(CompareSettings settings, DataSettings data, ModelText text) {
         List<Sample> rows = settings.preferences().isEmpty()
                 ? List.of()
-                : Dataset.read(settings.preferences(), data.forModel(ReadOptions.defaults(), text)
+                : DatasetReader.read(settings.preferences(), data.forModel(ReadOptions.defaults(), text)
                         .withKind(DataKind.PREFERENCES).withCharacters(MOST_CHARACTERS)).samples();
         return new RatedAnswers(Shortcuts.of(settings.verdictAnswers(), data, () -> text),
                 rows.stream().filter(row -> !row.prompt().isBlank()).map(row -> new Pair(row.prompt().text(),

@@ -9,6 +9,7 @@ import dev.hone.text.DataException;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
 /**
@@ -92,7 +93,10 @@ public record PipelineFit(PipelineEstimate estimate, String command, Variants va
 
     private static Stream<Map<String, Object>> shorterRows(RunEstimate training) {
         RunPlan run = training.plan();
-        if (run.online().isEmpty()) { return Stream.of(Map.of("max_length", run.settings().data().maxLength() / 2)); }
+        if (run.online().isEmpty()) {
+            return Stream
+                    .of(Map.of("max_length", run.settings().data().maxLength().orElse(DataSettings.USUAL_LENGTH) / 2));
+        }
         return Stream.of(Map.of("num_generations", Math.min(run.samples(), LEAST_GENERATIONS)),
                 Map.of("max_completion_length", run.online().get().rollouts().maxCompletionLength() / 2));
     }

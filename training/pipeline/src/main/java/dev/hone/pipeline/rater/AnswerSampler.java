@@ -1,7 +1,6 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
-import dev.hone.stored.StoredAnswers;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -25,9 +24,10 @@ import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.sampling.Sampling;
+import dev.hone.stored.StoredAnswers;
 import dev.hone.text.annotation.SyncedLog;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Resources;
@@ -127,7 +127,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     public static List<Inference> inferences(Config config, Stream<Path> models, int answers, RowSize expected) {
         DataSettings data = config.get(DataSettings.class);
         Settings settings = config.get(Settings.class);
-        int prompt = expected.orRead(data.inputs(), () -> Dataset.read(data.inputs(), data.promptOptions()
+        int prompt = expected.orRead(data.inputs(), () -> DatasetReader.read(data.inputs(), data.promptOptions()
                 .withImages(LoadedModel.images(config.get(ModelSettings.class).model(), Optional.empty()))).samples())
                 .tokens();
         return models.map(model -> Inference.generating(files(config, model), answers, prompt,

@@ -1,10 +1,11 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.io.RowList;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.LongSamples;
+import dev.hone.train.choice.RlhfChoice;
 
 /** Tests whether data are short English prose, which is all that the {@link RewardEncoder} reads well. */
 final class EncoderTexts {
@@ -46,6 +47,9 @@ final class EncoderTexts {
                         ? RlhfChoice.ENCODER_CHARACTERS.count() / 2
                         : usualLength(answers)) > RlhfChoice.ENCODER_CHARACTERS.count()) {
             return Optional.of("the texts are long");
+        }
+        if (answered.stream().anyMatch(row -> LongSamples.characters(row) > RlhfChoice.ENCODER_LONGEST.count())) {
+            return Optional.of("an encoder would cut some rows");
         }
         if (answers.isEmpty() && share(questions,
                 prompt -> CODE.or(ASKS_FOR_CODE).test(prompt.text())) > RlhfChoice.ENCODER_CODE.number()) {

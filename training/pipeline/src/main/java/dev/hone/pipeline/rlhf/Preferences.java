@@ -10,15 +10,16 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.PairOptions;
 import dev.hone.text.data.Passage;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.data.rating.Rating;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.LabelledSettings;
 
 /**
  * People's judgements of answers, as the rows that the stages of RLHF learn from.
@@ -48,9 +49,16 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
     }
 
     /** Reads pairs, rankings and ratings, in any mixture. */
-    static Dataset read(DataSettings data, LabelledSettings labelled, ModelText text) {
-        return Dataset.readJudgements(DataFolder.forTraining(data.inputs()),
-                data.forModel(labelled.readOptions(data, DataKind.PREFERENCES), text));
+    static Dataset read(DataSettings data, ModelText text) {
+        return DatasetReader.read(DataFolder.forTraining(data.inputs()),
+                data.forModel(data.readOptions(DataKind.PREFERENCES), text), ReadMode.UNPAIRED);
+    }
+
+    /** Without a cost model, the reward model must learn that the safe answer wins. */
+    static Dataset safeFirst(Dataset read) {
+        List<Sample> rows = new RowList<>();
+        read.samples().forEach(row -> AnswerChoice.safeFirst(row, false).ifPresent(rows::add));
+        return read.with(rows);
     }
 
     /** Rows that rate a single answer are joined by their prompt. */
@@ -71,7 +79,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         }
         List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray())
                 .samples();
-        Optional<Rating> scale = read.schema().scale();
+        Optional<Rating> scale = read.mapping().scale();
         Feedback.Choice choice = Feedback.choose(rated, scale);
         // With a scale, the answers of scored lists count like single ones.
         List<Sample> answers = scale.map(each -> Feedback.averaged(both(rows, rated), each)).orElse(rated);
@@ -86,7 +94,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         preferred.forEach(row -> excluded.add(key(row, 0)));
         int[] further = IntStream.range(0, best.preferred().size())
                 .filter(i -> !excluded.contains(key(best.preferred().get(i), 0))).toArray();
-        return new Preferences(both(rows, rated), both(pairs(rows, read.schema()), choice.pairs()),
+        return new Preferences(both(rows, rated), both(pairs(rows, read.mapping()), choice.pairs()),
                 both(preferred, RowList.part(best.preferred(), further)),
                 new SingleAnswers(rated, choice.unpaired(), choice.unused()), scale);
     }
@@ -137,11 +145,12 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
 
     private static boolean isTie(Sample row) { return values(row).stream().distinct().count() == 1; }
 
-    private static List<Sample> pairs(List<Sample> rows, Schema schema) {
+    private static List<Sample> pairs(List<Sample> rows, Mapping mapping) {
         int[] decided = IntStream.range(0, rows.size()).filter(i -> !isTie(rows.get(i))).toArray();
         return decided.length == 0
                 ? List.of()
-                : AnswerChoice.pairs(new Dataset(RowList.part(rows, decided), schema, Dataset.Skipped.none()), CLEAREST)
+                : AnswerChoice
+                        .pairs(new Dataset(RowList.part(rows, decided), mapping, Dataset.Skipped.none()), CLEAREST)
                         .samples();
     }
 

@@ -46,10 +46,8 @@ public final class RlhfChecks {
                         "files with ratings, a rater or a reward_model", WITHOUT_RATINGS)
                 .require(pairs || settings.needsPairs() || !settings.prompts().isEmpty(), "prompts", "nothing",
                         "the prompts that the model will answer", "Give --prompts FILE.")
-                .require(pairs || settings.columns().isEmpty(), "columns", settings.columns(),
-                        "no value without preferences", "Call the column of the prompts prompt.")
-                .require(pairs || settings.ratingScale().isEmpty(), "rating_scale", settings.ratingScale(),
-                        "no value without preferences", "Remove it.")
+                .require(pairs || !settings.demonstrations().isEmpty() || settings.columns().isEmpty(), "columns",
+                        settings.columns(), "no value without preferences", "Call the column of the prompts prompt.")
                 .require(settings.skip().stream().allMatch(RlhfStages.SFT::equals), "skip", settings.skip(), "sft",
                         "--reward_model replaces the stage reward. hone pipeline --skip leaves out other stages.")
                 .require(settings.skip().isEmpty() || settings.demonstrations().isEmpty(), "demonstrations",

@@ -1,12 +1,10 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.decision.LongTexts;
-import dev.hone.train.choice.RlhfChoice;
 import dev.hone.config.Checks;
-import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.LongTexts;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.pipeline.compare.CompareStage;
@@ -18,22 +16,22 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
-import dev.hone.text.data.rating.Ratings;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LongSamples;
 import dev.hone.text.encode.LossMode;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.train.data.CallArguments;
 import dev.hone.train.data.HeldOutPrompts;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.RowGroups;
-import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 import dev.hone.train.verdict.CheckBudget;
@@ -59,33 +57,35 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
      * @param methods the methods that fit the user's flags; safety labels decide between several
      */
     static RlhfData write(RlhfSettings settings, List<Method> methods, Path folder, Consumer<String> notes) {
-        DataSettings judged = data(settings, mainFiles(settings), Map.of());
+        DataSettings judged = settings.data(mainFiles(settings),
+                Map.of("columns", settings.preferences().isEmpty() ? Map.of() : settings.columns()));
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
-        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class,
-                Map.of("columns", settings.columns(), "rating_scale", settings.ratingScale()));
+
         Optional<Dataset> read = Optional.of(judged).filter(_ -> !settings.preferences().isEmpty())
-                .map(data -> preferences(data, labelled, text));
+                .map(data -> preferences(data, text));
         read.ifPresent(each -> each.samples().forEach(LongSamples::requireReadable));
-        read.ifPresent(each -> Ratings.requireUsed(settings.ratingScale(), each.schema().ratings()));
+        List<Mapping> mappings = new ArrayList<>(read.map(Dataset::mapping).stream().toList());
         Method method = method(methods, read.map(each -> grouped(each, settings)), notes);
-        Preferences preferences = read.map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
+        Preferences preferences = read.map(each -> method.limitsCosts() ? each : Preferences.safeFirst(each))
+                .map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
         SingleAnswers singles = preferences.singles();
 
         List<Sample> demonstrations = List.of();
         boolean wholeDialogues = false;
         if (!settings.demonstrations().isEmpty()) {
-            DataSettings data = data(settings, settings.demonstrations(),
-                    Map.of("prompt_field", settings.promptField(), "completion_field", settings.completionField()));
+            DataSettings data = settings.demonstrationData();
             Dataset shown = read("demonstrations", data, data.forModel(data.readOptions(), text), settings, notes);
+            mappings.add(shown.mapping());
             demonstrations = shown.samples();
             wholeDialogues = LossMode.defaultFor(shown) == LossMode.ASSISTANT_ONLY;
         }
+        Mapping.requireUsed(judged.promptOptions().columns(), mappings);
         Optional<List<Sample>> prompts = Optional.of(settings.prompts()).filter(files -> !files.isEmpty())
-                .map(files -> data(settings, files, Map.of()))
+                .map(files -> settings.data(files, Map.of()))
                 .map(data -> read("prompts", data, data.forModel(data.promptOptions(), text), settings, notes))
                 .map(Dataset::samples);
 
-        HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, labelled, false), preferences.pairs(), singles);
+        HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, false), preferences.pairs(), singles);
         if (settings.dividesPrompts()) { drawn = drawn.and(heldOut(settings, prompts.orElseThrow())); }
         Optional<RatedRun> begun = Optional.of(new RatedRun(settings.out())).filter(run -> run.keepsSplit(settings));
         drawn = continued(drawn, settings, begun, prompts.orElseGet(preferences::rows));
@@ -118,7 +118,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         if (obstacle.isPresent() && !(settings.hasSft() && rows.hasAnswers())) {
             throw new DataException("no stage can run: " + obstacle.get());
         }
-        int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text))
+        int longest = read.map(each -> longest(new Dataset(pairs, each.mapping(), Dataset.Skipped.none()), text))
                 .orElse(0);
         List<Sample> answered = preferences.pairs().isEmpty() ? demonstrations : preferences.pairs();
         return new RlhfData(rows, method, longest,
@@ -159,9 +159,9 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     }
 
     /** Files whose columns have no ratings get directions. */
-    private static Dataset preferences(DataSettings data, LabelledSettings labelled, ModelText text) {
+    private static Dataset preferences(DataSettings data, ModelText text) {
         try {
-            return Preferences.read(data, labelled, text);
+            return Preferences.read(data, text);
         } catch (DataException refused) {
             if (!refused.concernsColumns()) { throw refused; }
             throw new DataException("the preferences have no ratings that Hone can find. " + RlhfChecks.WITHOUT_RATINGS
@@ -175,8 +175,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         boolean safetyLabels = !rows.isEmpty() && SafetyPairs.areIn(rows);
         Method method = methods.stream().filter(each -> each.limitsCosts() == safetyLabels).findFirst()
                 .orElse(methods.getFirst());
-        preferences.ifPresent(read -> report("preferences", read,
-                warning -> !method.limitsCosts() || !warning.startsWith(Feedback.PREFERS_UNSAFE), notes));
+        preferences.ifPresent(read -> report("preferences", read, notes));
         if (method.limitsCosts()) {
             new Checks().require(rows.stream().anyMatch(SafetyPairs::hasLabels), "preferences",
                     "rows without safety labels", "such labels, for ppo-lag and its cost model",
@@ -184,11 +183,14 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                             + " Or remove the flags for these stages.")
                     .done();
             notes.accept("preferences: a cost model learns the safety labels, and ppo-lag limits its cost");
-        } else if (safetyLabels) {
-            Notice.warning("data", "the preferences have safety labels, but " + method.command() + " has no cost model."
-                    + " It can learn helpful answers that do harm. To limit the harm, use --method ppo-lag")
-                    .sendTo(notes);
         }
+        new Checks()
+                .require(method.limitsCosts() || !safetyLabels, "method",
+                        method.command() + ", which has no cost model",
+                        "ppo-lag, because the preferences have safety labels",
+                        "Remove --method, and the flags that only " + method.command()
+                                + " has. hone dpo prefers the safe answers without a cost model.")
+                .done();
         return method;
     }
 
@@ -204,20 +206,20 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
             return enough ? (double) Task.heldOutOf(count) : 0;
         });
         if (split > 0 && settings.evalSplit().isEmpty()) {
-            DataSettings limit = data(settings, settings.preferences(),
+            DataSettings limit = settings.data(settings.preferences(),
                     Map.of("eval_split", RlhfChoice.MOST_HELD_OUT.number()));
             return new HeldOutPrompts(rows, limit, prompts -> {
                 int independent = Math.min(count, prompts); // a pair of single answers takes two prompts
                 return (int) Math.rint((double) Task.heldOutPrompts(independent) * prompts / independent);
             });
         }
-        return new HeldOutPrompts(rows, data(settings, mainFiles(settings),
+        return new HeldOutPrompts(rows, settings.data(mainFiles(settings),
                 Map.of("eval_split", split < 1 ? split : Math.rint(split * rows.size() / count))));
     }
 
     /** Draws from the user's prompts, because the preferences can have other ones. */
     private static HeldOutPrompts heldOut(RlhfSettings settings, List<Sample> prompts) {
-        DataSettings split = data(settings, settings.prompts(),
+        DataSettings split = settings.data(settings.prompts(),
                 Map.of("eval_split", settings.evalSplit()
                         .orElse(prompts.size() < LEAST_PROMPTS ? 0 : RlhfChoice.MOST_HELD_OUT.number())));
         int forPeople = settings.byPeople() ? CompareStage.comparisons(true) : 0; // each prompt gives them one vote
@@ -242,54 +244,37 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     private static RowGroups groups(RlhfSettings settings) {
         UnaryOperator<List<String>> inputs = files -> files.isEmpty()
                 ? files
-                : DataFolder.forTraining(data(settings, files, Map.of()).inputs());
+                : DataFolder.forTraining(settings.data(files, Map.of()).inputs());
         return RowGroups.read(settings.groupBy(), inputs.apply(mainFiles(settings)),
                 inputs.apply(Stream.concat(settings.demonstrations().stream(), settings.prompts().stream()).toList()));
     }
 
-    /** The options of a data set apply to an epoch of a single run, so they are refused. */
-    private static DataSettings data(RlhfSettings settings, List<String> files, Map<String, Object> more) {
-        Map<String, Object> values = new HashMap<>(more);
-        values.putAll(Map.of("data", files, "chat_template", settings.chatTemplate(), "skip_bad_rows",
-                settings.skipBadRows()));
-        DataSettings data = ConfigReader.record(DataSettings.class, values);
-        new Checks().require(data.parts().stream().allMatch(DataPart::isWhole) && !data.hasStreams(), "data", files,
-                "files without the options share, size, weight, priority and stream",
-                "Use --write_only, and add the options to the data of a stage in pipeline.yaml.").done();
-        return data;
-    }
-
     private static Dataset read(String name, DataSettings data, ReadOptions options, RlhfSettings settings,
             Consumer<String> notes) {
-        Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()), options);
+        Dataset read = DatasetReader.read(DataFolder.forTraining(data.inputs()), options);
         read.samples().forEach(LongSamples::requireReadable);
-        report(name, grouped(read, settings), _ -> true, notes);
+        report(name, grouped(read, settings), notes);
         return read;
     }
 
     private static Dataset grouped(Dataset read, RlhfSettings settings) {
-        return new Dataset(read.samples(), read.schema().withUsed(settings.groupBy()), read.skipped());
+        return new Dataset(read.samples(), read.mapping().withUsed(settings.groupBy()), read.skipped());
     }
 
-    private static void report(String name, Dataset read, Predicate<String> shown, Consumer<String> notes) {
+    private static void report(String name, Dataset read, Consumer<String> notes) {
         notes.accept(
-                String.format(Locale.ROOT, "%s: %,d rows, read as %s", name, read.size(), read.schema().describe()));
-        read.schema().describeRatings().forEach(rating -> notes.accept(name + ": " + rating));
-        read.schema().feedback().ifPresent(account -> notes.accept(name + ": " + account));
-        read.schema().unusedColumns().ifPresent(warning -> Notice.warning("data", warning).sendTo(notes));
-        read.schema().warnings().stream().filter(shown)
-                .forEach(warning -> Notice.warning("data", warning).sendTo(notes));
-        if (read.skipped().rows() > 0) {
-            Notice.warning("data", read.skipped().rows() + " rows of the " + name + " were skipped; the first: "
-                    + read.skipped().examples().getFirst()).sendTo(notes);
-        }
+                String.format(Locale.ROOT, "%s: %,d rows, read as %s", name, read.size(), read.mapping().columns()));
+        read.mapping().judgements().forEach(line -> notes.accept(name + ": " + line.getValue()));
+        Stream.of(read.schema().unusedColumns().stream(), read.mapping().warnings().stream(),
+                read.skipped().warning().stream())
+                .flatMap(warnings -> warnings).forEach(warning -> Notice.warning("data", warning).sendTo(notes));
     }
 
     /** Measures the chosen answers as the template writes them, with reasoning and tool calls. */
     private static int longest(Dataset pairs, ModelText text) {
         ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                 EncodeOptions.of(Integer.MAX_VALUE));
-        Dataset measured = new Dataset(RowList.spaced(pairs.samples(), MEASURED), pairs.schema(), pairs.skipped());
+        Dataset measured = new Dataset(RowList.spaced(pairs.samples(), MEASURED), pairs.mapping(), pairs.skipped());
         int[] lengths = CallArguments.fit(measured, text.template()).samples().stream()
                 .filter(pair -> LongSamples.characters(pair) <= LongTexts.LONG)
                 .mapToInt(pair -> length(pair, encoder, text)).sorted().toArray();

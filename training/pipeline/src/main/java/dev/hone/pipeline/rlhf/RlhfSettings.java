@@ -2,11 +2,16 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.registry.Judges;
-import dev.hone.text.data.rating.RatingScale;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.ReadMode;
+import dev.hone.train.settings.DataPart;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.task.DataCheck;
 
 /** The task of {@code hone rlhf}. Other flags set the keys of its stages. */
 @SettingGroup("RLHF")
@@ -80,9 +85,12 @@ public record RlhfSettings(
         Optional<Double> evalSplit,
         @Setting(doc = "Columns of the preferences by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
-        @Setting(doc = "Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false."
-                + " Default: from the column's name and cells.")
+        @Setting(doc = DataSettings.SCALES)
         Map<String, String> ratingScale,
+        @Setting(doc = DataSettings.MEANINGS)
+        Map<String, String> meanings,
+        @Setting(doc = DataSettings.IGNORED)
+        List<String> ignoreColumns,
         @Setting(doc = "Column of the preferences that divides the prompts into groups, for the gate, the curves and the verdict.")
         String groupBy,
         @Setting(doc = "Column with the prompts of the demonstrations; empty = detected.")
@@ -98,7 +106,7 @@ public record RlhfSettings(
         @Setting(value = "false", doc = "Replace the pipeline in --out. Only stages whose settings or data have changed run again.")
         boolean overwrite,
         @Setting(value = "false", doc = "Print the whole log instead of writing it to pipeline.log.")
-        boolean verbose) {
+        boolean verbose) implements DataCheck.Source {
     /** The keys that do not determine the pipeline, so each call may change them. */
     static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose", "enough_ratings",
             "guidelines", "annotators_per_record", "host", "port", "allowed_hosts", "public_url", "api_key_env");
@@ -115,7 +123,43 @@ public record RlhfSettings(
         prompts = List.copyOf(prompts);
         columns = Collections.unmodifiableMap(new TreeMap<>(columns));
         ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
-        RatingScale.require(ratingScale, new Checks()).done();
+        meanings = Collections.unmodifiableMap(new TreeMap<>(meanings));
+        DataSettings.requireMapping(columns, ratingScale, meanings).done();
+    }
+
+    /** The settings for reading some files. The options of a data set apply to an epoch of a single run, so they are refused. */
+    DataSettings data(List<String> files, Map<String, Object> more) {
+        Map<String, Object> values = new HashMap<>(more);
+        values.putAll(
+                Map.of("data", files, "chat_template", chatTemplate, "skip_bad_rows", skipBadRows, "meanings", meanings,
+                        "ignore_columns", ignoreColumns, "rating_scale", ratingScale));
+        DataSettings data = ConfigReader.record(DataSettings.class, values);
+        new Checks().require(data.parts().stream().allMatch(DataPart::isWhole) && !data.hasStreams(), "data", files,
+                "files without the options share, size, weight, priority and stream",
+                "Use --write_only, and add the options to the data of a stage in pipeline.yaml.").done();
+        return data;
+    }
+
+    /** Without preferences, {@code columns} describes the demonstrations. */
+    DataSettings demonstrationData() {
+        return data(demonstrations, Map.of("prompt_field", promptField, "completion_field", completionField, "columns",
+                preferences.isEmpty() ? columns : Map.of()));
+    }
+
+    @Override public List<DataCheck.Reading> readings() {
+        List<DataCheck.Reading> all = new ArrayList<>();
+        if (resume) { return all; } // the folder has its rows
+        if (!preferences.isEmpty()) {
+            all.add(new DataCheck.Reading(data(preferences, Map.of("columns", columns)), DataKind.PREFERENCES,
+                    ReadMode.UNPAIRED));
+        }
+        if (!demonstrations.isEmpty()) {
+            all.add(new DataCheck.Reading(demonstrationData(), DataKind.DEMONSTRATIONS, ReadMode.COMBINED));
+        }
+        if (!prompts.isEmpty()) {
+            all.add(new DataCheck.Reading(data(prompts, Map.of()), DataKind.PROMPTS, ReadMode.COMBINED));
+        }
+        return all;
     }
 
     int ratedAnswers() { return ratings.orElse(RATINGS); }

@@ -59,11 +59,11 @@ final class SafetyPairs {
         Set<Double> all = labels(pairs.stream());
         if (all.size() < 2) {
             return Optional.of((all.contains(0.0) ? "every" : "no") + " answer is labelled unsafe, so a cost model has"
-                    + " nothing to learn. Label safe and unsafe answers, or use --method grpo without a cost model");
+                    + " nothing to learn. Label safe and unsafe answers, or name the safety columns in --ignore_columns");
         }
         return Optional
                 .of("one safety label is too rare to train and test a cost model. Collect more answers with it,"
-                        + " or use --method grpo without a cost model")
+                        + " or use hone dpo, which needs no cost model")
                 .filter(_ -> Stream.of(heldOut, heldOut.negate())
                         .anyMatch(side -> labels(pairs.stream().filter(side)).size() < 2));
     }

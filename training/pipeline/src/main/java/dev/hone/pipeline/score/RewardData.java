@@ -6,15 +6,17 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
-import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.Origin;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.SchemaDetector;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.task.TaskReader;
@@ -33,10 +35,11 @@ public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> fi
         ImageOptions images = LoadedModel.images(model, Optional.empty());
         if (TextClassifier.classes(model).isEmpty()) { return read(settings, labelled, images); }
         ClassColumns trained = TextClassifier.spec(model).columns();
-        ReadOptions options = labelled.readOptions(settings.asData(), DataKind.GRADED).withImages(images);
+        DataSettings data = settings.asData();
+        ReadOptions options = data.readOptions(DataKind.GRADED).withImages(images);
         Optional<ClassColumns> found = ClassColumns.texts(settings.data(), options, trained)
                 .filter(columns -> columns.isPair() == trained.isPair() && settings.messagesField().isEmpty());
-        boolean certain = trained.isPair() || !labelled.columns().isEmpty()
+        boolean certain = trained.isPair() || !data.columns().isEmpty()
                 || found.filter(columns -> columns.text().equals(trained.text())).isPresent()
                 || Collections.disjoint(ANSWERS, SchemaDetector.kinds(settings.data(), settings.readOptions()));
         return found.isPresent() && certain
@@ -47,25 +50,26 @@ public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> fi
     public static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
         ReadOptions options = settings.readOptions();
         DataSettings data = settings.asData();
-        TaskReader reader = new TaskReader(data, labelled, false);
-        List<DataKind> kinds = labelled.columns().isEmpty() ? reader.kinds(options) : List.of();
+        TaskReader reader = new TaskReader(data, false);
+        List<DataKind> kinds = data.columns().isEmpty() ? reader.kinds(options) : List.of();
         if (kinds.isEmpty()) { kinds = reader.labelledKinds(); }
         if (kinds.isEmpty() && reader.classes().isPresent()) { return texts(reader.classified(List.of())); }
         DataKind kind = ANSWERS.stream().filter(kinds::contains).findFirst().orElse(
-                labelled.columns().isEmpty() ? DataKind.DEMONSTRATIONS : DataKind.PREFERENCES);
+                data.columns().isEmpty() ? DataKind.DEMONSTRATIONS : DataKind.PREFERENCES);
         labelled.requireFor(kind == DataKind.DEMONSTRATIONS ? DataKind.GRADED : kind,
                 kind == DataKind.DEMONSTRATIONS
                         ? ConfigReader.record(DataSettings.class, Map.of("data", settings.data()))
                         : data);
-        Dataset read = Dataset.readEach(settings.data(),
-                (kind == DataKind.DEMONSTRATIONS ? options : labelled.readOptions(data, kind)).withImages(images));
+        Dataset read = DatasetReader.read(settings.data(),
+                (kind == DataKind.DEMONSTRATIONS ? options : data.readOptions(kind)).withImages(images), ReadMode.EACH);
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
     }
 
     /** Reads pairs with safety labels, for a cost model. */
     public static RewardData readSafety(ScoreSettings settings, ImageOptions images) {
-        ReadOptions options = LabelledSettings.defaults().readOptions(settings.asData(), DataKind.SAFETY);
-        return new RewardData(DataKind.SAFETY, Dataset.readEach(settings.data(), options.withImages(images)), Map.of(),
+        ReadOptions options = settings.asData().readOptions(DataKind.SAFETY);
+        return new RewardData(DataKind.SAFETY,
+                DatasetReader.read(settings.data(), options.withImages(images), ReadMode.EACH), Map.of(),
                 Optional.empty());
     }
 
@@ -93,7 +97,7 @@ public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> fi
 
     private static RewardData texts(Dataset read) {
         return new RewardData(DataKind.GRADED, new Dataset(read.samples().stream().map(RewardData::text).toList(),
-                read.schema(), read.skipped()), Map.of(), Optional.empty());
+                read.mapping(), read.skipped()), Map.of(), Optional.empty());
     }
 
     /** The score in the data is ignored. */

@@ -18,8 +18,8 @@ import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
-import dev.hone.runtime.classify.TextClassifier.Scored;
 import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.runtime.classify.TextClassifier.Scored;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -338,7 +338,8 @@ public final class RewardRun {
     }
 
     private ExampleEncoder encoder(LabelledSettings labelled) {
-        return model.encoder(labelled.options(window, false, format, data.dataset().schema()));
+        return model.encoder(labelled.options(window,
+                format == DialogueFormat.AUTO && data.dataset().schema().dialogues() != DialogueFormat.NONE));
     }
 
     private String left(EncodedDataset.Counts counts) {
@@ -350,7 +351,7 @@ public final class RewardRun {
 
     private String left(long rows, String remarks) {
         Dataset read = data.dataset();
-        String columns = read.schema().withUsed(RowGroups.COLUMN).describe();
+        String columns = read.mapping().withUsed(RowGroups.COLUMN).columns();
         return String.format(Locale.ROOT, "%,d rows (%s)", rows, columns) + remarks + Results.remark(
                 read.skipped().rows(),
                 "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));

@@ -3,11 +3,11 @@ package dev.hone.pipeline.score;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.ConfigWriter;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.HubConfig;
 import dev.hone.model.head.ScorerReading;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.ReadOptions;
@@ -36,6 +36,14 @@ public record ScoreSettings(
         String promptField,
         @Setting(doc = "Column with completions; empty = detected.")
         String completionField,
+        @Setting(doc = DataSettings.COLUMNS)
+        Map<String, String> columns,
+        @Setting(doc = DataSettings.SCALES)
+        Map<String, String> ratingScale,
+        @Setting(doc = DataSettings.MEANINGS)
+        Map<String, String> meanings,
+        @Setting(doc = DataSettings.IGNORED)
+        List<String> ignoreColumns,
         @Setting(value = "auto", doc = "Markers of the turns inside a text column: hh (\\n\\nHuman: …), hashes"
                 + " (###Human: …), none, or auto to detect them if there is a chat template.")
         DialogueFormat dialogueFormat,
@@ -62,7 +70,7 @@ public record ScoreSettings(
     }
 
     public ScoreSettings {
-        ScorerReading.check(scorerInput, new Checks())
+        ScorerReading.check(scorerInput, DataSettings.requireMapping(columns, ratingScale, meanings))
                 .require(maxLength != 1, "max_length", maxLength, "0, or at least 2",
                         "The first token of a row is not predicted.")
                 .require(promptField.isEmpty() == completionField.isEmpty(),
@@ -71,17 +79,13 @@ public record ScoreSettings(
                 .done();
     }
 
-    public ReadOptions readOptions() {
-        return new ReadOptions(new Columns(datasetTextField, messagesField, promptField, completionField, ""),
-                dialogueFormat, skipBadRows);
-    }
+    public ReadOptions readOptions() { return asData().readOptions(); }
 
-    /** The same columns for labelled data. */
+    /** The settings for reading the rows. */
     public DataSettings asData() {
-        return ConfigReader.record(DataSettings.class, Map.of("data", data, "dataset_text_field", datasetTextField,
-                "messages_field", messagesField, "prompt_field", promptField, "completion_field", completionField,
-                "dialogue_format", dialogueFormat.name().toLowerCase(Locale.ROOT), "skip_bad_rows", skipBadRows,
-                "chat_template", chatTemplate, "max_length", Math.max(2, maxLength)));
+        Map<String, Object> values = ConfigWriter.toMap(this);
+        values.keySet().retainAll(DataSettings.READING);
+        return ConfigReader.record(DataSettings.class, values);
     }
 
     /** Markers inside texts are detected only if the model has a template to render the turns. */
@@ -93,6 +97,7 @@ public record ScoreSettings(
         return dialogueFormat != DialogueFormat.AUTO || template
                 ? this
                 : new ScoreSettings(data, out, score, datasetTextField, messagesField, promptField, completionField,
+                        columns, ratingScale, meanings, ignoreColumns,
                         DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, scorerInput, maxLength,
                         microbatchTokens);
     }

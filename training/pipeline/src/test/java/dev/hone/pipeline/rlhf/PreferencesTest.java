@@ -10,8 +10,10 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.PairOptions;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.data.rating.Rating;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,9 +84,8 @@ class PreferencesTest {
     }
 
     private static List<String> preferred(List<String> files, Columns columns) {
-        return Preferences.of(Dataset.readJudgements(files, ReadOptions.defaults().withColumns(columns))).preferred()
-                .stream()
-                .map(row -> row.prompt().text() + " " + row.answers().getFirst().text()).toList();
+        return Preferences.of(DatasetReader.read(files, ReadOptions.defaults().withColumns(columns), ReadMode.UNPAIRED))
+                .preferred().stream().map(row -> row.prompt().text() + " " + row.answers().getFirst().text()).toList();
     }
 
     /** The cells go from the worst to the best. Without a middle, the mean level divides them. */
@@ -158,7 +159,7 @@ class PreferencesTest {
     void theStepsOfImitationLeaveOutTheBetterOfTwoBadAnswers() throws IOException {
         List<Judged> all = List.of(new Judged("q", Map.of("a", 0, "b", 1)), new Judged("r", Map.of("a", 0, "b", 2)));
         for (Layout layout : Layout.values()) {
-            Dataset rows = Dataset.read(write("rows.jsonl", all, layout, "score", "1 2 9"),
+            Dataset rows = DatasetReader.read(write("rows.jsonl", all, layout, "score", "1 2 9"),
                     ReadOptions.defaults().withKind(DataKind.PREFERENCES));
             assertThat(AnswerChoice.pairs(rows, new PairOptions(PairOptions.Choice.MAX_MIN, 0, 0, 1)).samples())
                     .map(pair -> pair.numbers(Label.DESIRABLE).contains(0.0)).containsExactly(true, false);

@@ -10,8 +10,9 @@ import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardText;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
-import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 
 /**
  * Parses and opens the judges of a command.
@@ -109,7 +110,8 @@ public record Judges(Path cache, Consumer<String> notes) {
         List<String> files = judge.settings().testData();
         if (files.isEmpty()) { return; }
         notes.accept("testing the judge on " + String.join(", ", files));
-        new Labeller(NamedReward.of("judge", judge)).test(Dataset.readAny(files, ReadOptions.defaults()).samples())
+        new Labeller(NamedReward.of("judge", judge))
+                .test(DatasetReader.read(files, ReadOptions.defaults(), ReadMode.ANY_KIND).samples())
                 .forEach(notice -> notice.sendTo(notes));
     }
 }

@@ -30,14 +30,14 @@ import dev.hone.tensor.Tensors;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
-import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.HubTokenizer;
@@ -74,7 +74,7 @@ class ModelRewardTest {
     private List<double[]> asTheCommand(ExampleEncoder encoder, String rows) throws IOException {
         Path file = Files.writeString(folder.resolve("rows.jsonl"), rows);
         List<Example> encoded = encoder.encode(
-                Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(DataKind.GRADED)),
+                DatasetReader.read(List.of(file.toString()), ReadOptions.defaults().withKind(DataKind.GRADED)),
                 DataKind.GRADED).examples();
         try (RewardModel reward = Models.reward(model, DType.FLOAT32, Device.CPU)) {
             return new RewardScorer(reward, 4096).score(encoded.stream().map(row -> row.sequence(0)).toList());
@@ -284,7 +284,7 @@ class ModelRewardTest {
                 "{\"prompt\": \"One?\", \"completions\": [\"Two\", \" three, four\"], \"labels\": [true, false]}");
         Example row = ExampleEncoder
                 .of(HubTokenizer.load(model), Optional.empty(), EncodeOptions.of(128).withStepSeparator(";"))
-                .encode(Dataset.read(List.of(rows.toString()), ReadOptions.defaults().withKind(DataKind.STEPS)),
+                .encode(DatasetReader.read(List.of(rows.toString()), ReadOptions.defaults().withKind(DataKind.STEPS)),
                         DataKind.STEPS)
                 .examples().getFirst();
         double[] right = new double[2];

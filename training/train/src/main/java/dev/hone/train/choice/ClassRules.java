@@ -3,8 +3,8 @@ package dev.hone.train.choice;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.decision.ClassSpelling;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
 
 /** The settings for classifiers. docs/results.md has their results, but no run has measured a single number. */
 final class ClassRules {

@@ -4,34 +4,28 @@ import module java.base;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TeacherSettings;
 
-/** Raises the limits for rows and completions to the lengths in the data, as far as the model and the memory allow. */
+/** Raises the limit for completions to the lengths in the data, as far as the model and the memory allow. */
 final class LengthRules {
-    static final String ROW = "max_length";
     static final String COMPLETION = "max_completion_length";
     static final String NEW_TOKENS = "max_new_tokens";
-    /** Longer rows make a run very slow, so the user must request them. */
+    /** Longer completions make a run very slow, so the user must request them. */
     private static final int MOST = 8192;
     /** As in TRL's recipes. */
     private static final int REASONING = 4096;
 
     private LengthRules() {}
 
-    /** The raised limits by key, and the lengths of the rows within them. */
+    /** The raised limit by key, and the lengths of the rows. */
     record Chosen(Map<String, Object> settings, RowLengths lengths) {}
 
     /** @param given the keys that the user has set */
     static Chosen choose(RunPlan plan, Hardware hardware, Set<String> given) {
-        DataSettings data = plan.settings().data();
         int positions = GpuWeights.count(plan.settings().model().model()).positions();
         int most = Math.min(MOST, positions > 0 ? positions : Integer.MAX_VALUE);
-        // With packing or streams, max_length is the size of a window.
-        boolean open = !given.contains(ROW) && !data.packing() && !data.hasStreams() && most > data.maxLength();
-        RowLengths lengths = RowLengths.read(open ? plan.with(Map.of(ROW, most)) : plan);
-        int row = open ? Math.min(most, withReserve(lengths.longest())) : 0;
+        RowLengths lengths = RowLengths.read(plan);
         String key = plan.online().isPresent() ? COMPLETION : NEW_TOKENS;
         int usual = plan.settings().find(RolloutSettings.class).map(RolloutSettings::maxCompletionLength)
                 .or(() -> plan.distillation().map(TeacherSettings::maxNewTokens)).orElse(0);
@@ -40,15 +34,11 @@ final class LengthRules {
         int completion = given.contains(key) || plan.generatedShare() == 0
                 ? 0
                 : Math.min(wanted, plan.online().isPresent() ? most - lengths.longest() : most);
-        for (;; row /= 2, completion /= 2) {
-            Map<String, Object> raised = new LinkedHashMap<>();
-            if (row > data.maxLength()) { raised.put(ROW, row); }
-            if (completion > usual) { raised.put(key, completion); }
-            RowLengths kept = lengths.limitedTo(Math.max(row, data.maxLength()));
-            if (raised.isEmpty() || new RunEstimate(plan.with(raised), hardware, kept).fits()) {
-                return new Chosen(raised, kept);
-            }
+        for (; completion > usual; completion /= 2) {
+            Map<String, Object> raised = Map.of(key, completion);
+            if (new RunEstimate(plan.with(raised), hardware, lengths).fits()) { return new Chosen(raised, lengths); }
         }
+        return new Chosen(Map.of(), lengths);
     }
 
     /** Adds a quarter for longer rows than the sampled ones, and rounds up. */

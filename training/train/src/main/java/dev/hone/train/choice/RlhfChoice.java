@@ -46,7 +46,7 @@ public enum RlhfChoice {
     NO_SPLIT("eval_split", 0),
 
     // The reward model
-    /** A cut answer can lose the part that was rated. */
+    /** With the user's {@code max_length}. A cut answer can lose the part that was rated. */
     SKIP_LONG_PAIRS("skip_long_rows", true),
     /** Without these pairs, a policy learns claims that its reward model likes in any answer. */
     SIMILAR_PROMPT_PAIRS("similar_prompt_pairs", 0.5),
@@ -62,6 +62,8 @@ public enum RlhfChoice {
     ENCODER_ANSWER_TOKENS(256),
     /** About 300 tokens of prompt and preferred answer. The rest is room for a policy's longer answers. */
     ENCODER_CHARACTERS(1200),
+    /** The characters of a row that still fit the encoder's 512 tokens. */
+    ENCODER_LONGEST(1800),
     /** The largest share of code and sums. The encoder reads only prose well. */
     ENCODER_CODE(0.1),
 

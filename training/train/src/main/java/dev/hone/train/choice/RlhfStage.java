@@ -50,7 +50,9 @@ public sealed interface RlhfStage {
                 if (savesEvaluations && epochs == 1 && !sized) { choose.accept(RlhfChoice.NO_EVALUATIONS); }
                 if (onCpu && epochs == 1 && !sized) { choose.accept(RlhfChoice.NO_FIRST_EVALUATION); }
             }
-            case RewardModel _ -> choose.accept(RlhfChoice.SKIP_LONG_PAIRS);
+            case RewardModel _ -> {
+                if (given.containsKey("max_length")) { choose.accept(RlhfChoice.SKIP_LONG_PAIRS); }
+            }
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 choose.accept(RlhfChoice.LOGGING_STEPS);

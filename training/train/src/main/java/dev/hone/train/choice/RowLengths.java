@@ -37,10 +37,10 @@ import dev.hone.train.task.DataSample;
  * @param longest the longest prompt with one completion
  * @param completion the longest completion or expected answer
  * @param reasons whether the model's template lets it reason before it answers
- * @param feedback the account of the ratings and votes in the rows, if they have any
+ * @param mapping how the rows were read
  */
 record RowLengths(int rows, int heldOut, double tokens, double shared, double trained, int longest, int completion,
-        boolean reasons, List<Notice> feedback) {
+        boolean reasons, List<Notice> mapping) {
     private static final int SAMPLE = 1000;
 
     /** @throws dev.hone.text.DataException if the run would refuse its data */
@@ -66,7 +66,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
         int rows = job.data().packing() ? units.size() : data.order().size();
         List<Packed> packed = units.stream().map(Example::packed).toList();
         int heldOut = data.evaluation().map(held -> job.data().packing()
-                ? (int) Math.ceilDiv(held.tokens(), job.data().maxLength())
+                ? (int) Math.ceilDiv(held.tokens(), data.binLength(job.data()))
                 : held.size()).orElse(0);
         return new RowLengths(sample.training(rows), sample.heldOut(heldOut),
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
@@ -74,9 +74,9 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                         ? 0
                         : shared(units, ScoreSettings.rowsPerPrompt(job)),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
-                job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
+                job.data().packing() ? data.binLength(job.data()) : most(packed, Packed::length),
                 most(packed, Packed::trained), reasons(data.template(), job.data()),
-                data.report().schema().feedback().stream().map(account -> Notice.info("plan: " + account)).toList());
+                data.report().mapping().lines().stream().map(line -> Notice.info("plan: " + line)).toList());
     }
 
     private static DataKind kind(RunPlan plan) {
@@ -133,13 +133,5 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
         return template.filter(each -> each.replyFormat().mentionsReasoning(each.source())).isPresent()
                 && ThinkingSwitch.NAMES.stream().map(data.chatTemplateKwargs()::get)
                         .noneMatch("false"::equalsIgnoreCase);
-    }
-
-    /** The lengths after truncation. */
-    RowLengths limitedTo(int maxLength) {
-        if (longest <= maxLength) { return this; }
-        double kept = Math.min(1, maxLength / tokens);
-        return new RowLengths(rows, heldOut, kept * tokens, kept * shared, kept * trained, maxLength,
-                Math.min(completion, maxLength), reasons, feedback);
     }
 }

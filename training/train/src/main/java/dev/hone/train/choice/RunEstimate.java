@@ -91,7 +91,9 @@ public final class RunEstimate {
     /** The estimate for unread data, whose rows are as long as the settings allow. */
     public static RunEstimate ofLimits(RunPlan plan, Hardware hardware) {
         DataSettings data = plan.settings().data();
-        int length = plan.online().isPresent() && data.promptTokens() > 0 ? data.promptTokens() : data.maxLength();
+        int length = plan.online().isPresent() && data.promptTokens() > 0
+                ? data.promptTokens()
+                : data.maxLength().orElse(DataSettings.USUAL_LENGTH);
         int completion = plan.online().isPresent() ? 0 : Math.max(1, length / 2);
         int rows = UNREAD_STEPS * plan.settings().training().rowsPerStep() / plan.samples();
         return new RunEstimate(plan, hardware,
@@ -275,7 +277,7 @@ public final class RunEstimate {
     /** The plan without a warning about its memory. */
     public List<Notice> lines() {
         if (steps() == 0 && fits()) {
-            return Stream.concat(lengths.feedback().stream(),
+            return Stream.concat(lengths.mapping().stream(),
                     Stream.of(line("expected time %s (a head for %,d rows, on the frozen encoder; %.1f GB of memory)",
                             text(time().total()), lengths.rows(), memory().total() / 1e9)))
                     .toList();
@@ -284,7 +286,7 @@ public final class RunEstimate {
         notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average%s, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
                 plan.online().isEmpty() && plan.completionsPerRow() > 1 ? " with all answers" : "", lengths.longest()));
-        notices.addAll(lengths.feedback());
+        notices.addAll(lengths.mapping());
         notices.add(steps() == 0
                 ? line("no steps: only the head is fitted, on the frozen encoder")
                 : line("%,d %s of %,d %s, %.1f epochs", steps(), steps() == 1 ? "step" : "steps",

@@ -23,7 +23,7 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
-import dev.hone.text.data.RowCache;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.choice.SettingRules.Stacks;
@@ -33,7 +33,6 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -96,8 +95,7 @@ public final class SettingChoice {
     private TrainingChoice with(Map<String, Object> values, Supervision supervision) {
         presets.putAll(values);
         config = completed(Map.of());
-        return of(supervision, new TaskReader(config.get(DataSettings.class),
-                config.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false));
+        return of(supervision, new TaskReader(config.get(DataSettings.class), false));
     }
 
     /** Reads the task, and chooses for it. A resumed run keeps its stored settings. */

@@ -32,7 +32,7 @@ final class SettingRules {
             "spoiled_pairs",
             "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
             "validation_prompts", "eval_steps", "early_stopping_patience", "kl_discount", BEST, "update_share",
-            LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
+            "max_length", LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(
             EPOCHS, List.of(STEPS), STEPS, List.of(EPOCHS), BATCH, List.of("gradient_accumulation_steps"),

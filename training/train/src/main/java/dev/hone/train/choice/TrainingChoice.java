@@ -9,7 +9,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.text.data.RowCache;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.memory.Hardware;

@@ -4,9 +4,9 @@ import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
 import dev.hone.model.head.ClassifierSpec;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
 
 /** Collects the lines and the tables that a run reports about its classifier. */
 public final class ClassReport {

@@ -4,9 +4,11 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.ColumnSettings;
 import dev.hone.train.settings.DataPart;
 
@@ -32,12 +34,9 @@ public final class AnyData {
                 "Only hone sft reads binidx files and streams.").done();
         List<String> inputs = parts.stream().map(DataPart::input).toList();
         DataFolder.notes(inputs).forEach(notes);
-        Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), options);
-        read.schema().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
-        if (read.skipped().rows() > 0) {
-            Notice.warning("rows_skipped", String.format(Locale.ROOT, "%,d rows were skipped; the first: %s",
-                    read.skipped().rows(), read.skipped().examples().getFirst())).sendTo(notes);
-        }
+        Dataset read = DatasetReader.read(DataFolder.forTraining(inputs), options, ReadMode.ANY_KIND);
+        read.mapping().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
+        read.skipped().warning().ifPresent(warning -> Notice.warning("rows_skipped", warning).sendTo(notes));
         return read.part(Mixture.heldOut(parts, read.samples())).samples();
     }
 }

@@ -31,7 +31,7 @@ public final class CallArguments {
         }
         return new Dataset(RowList.map(dataset.samples(), sample -> sample.withPrompt(changed(sample.prompt()))
                 .withAnswers(sample.answers().stream().map(CallArguments::changed).toList())),
-                dataset.schema(), dataset.skipped());
+                dataset.mapping(), dataset.skipped());
     }
 
     private static Stream<Message> turns(Sample sample) {

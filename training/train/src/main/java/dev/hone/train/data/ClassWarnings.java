@@ -2,9 +2,9 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.io.RowList;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** Warnings about the rows of a classifier. Each names the first rows that it is about. */

@@ -8,14 +8,14 @@ import dev.hone.config.io.RowList;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
+import dev.hone.text.data.guess.SchemaDetector;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.DataSettings;
@@ -40,11 +40,12 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
     public static Optional<NamedClasses> of(JobSettings settings) {
         LabelledSettings labelled = settings.own(LabelledSettings.class);
         labelled.requireFor(DataKind.GRADED, settings.data());
-        ReadOptions options = labelled.readOptions(settings.data(), DataKind.GRADED);
+        DataSettings data = settings.data();
+        ReadOptions options = data.readOptions(DataKind.GRADED);
         List<String> files = DataFolder.forTraining(settings.data().inputs());
-        boolean named = labelled.columns().containsKey("label") || labelled.columns().containsKey("labels")
+        boolean named = data.columns().containsKey("label") || data.columns().containsKey("labels")
                 || settings.own(ScoreSettings.class).needsClasses();
-        boolean joined = labelled.columns().getOrDefault("completion", "").contains("+");
+        boolean joined = data.columns().getOrDefault("completion", "").contains("+");
         if (!named && !joined && SchemaDetector.kinds(files, options).contains(DataKind.GRADED)) {
             return Optional.empty();
         }
@@ -121,7 +122,7 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
             Dataset read = classes.labelled(columns.read(files, options), options.skipBadRows());
             Dataset ordered = data.evalSplit() > 0 ? SplitRule.current().ordered(read, this::rarest) : read;
             return new Dataset(RowList.map(ordered.samples(), sample -> numbered(sample, spec, tokenizer)),
-                    ordered.schema(), ordered.skipped());
+                    ordered.mapping(), ordered.skipped());
         });
     }
 

@@ -5,17 +5,16 @@ import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
 import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubConfig;
-import dev.hone.model.ModelSpec;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ExpectedAnswer;
-import dev.hone.text.data.RowCache;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
@@ -60,12 +59,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
 
     /** A model cannot continue a prompt beyond its positions. */
     private static int window(Path model, DataSettings data) {
-        Path weights = AdapterFolder.weights(model);
-        if (!Files.isRegularFile(weights.resolve("config.json"))) { return data.maxLength(); }
-        HubConfig config = HubConfig.read(weights);
-        if (!Families.decoders().contains(config.modelType())) { return data.maxLength(); }
-        ModelSpec spec = Families.of(config).spec().apply(config);
-        return Math.min(data.maxLength(), spec.size().positions() - spec.embedding().firstPosition());
+        return Math.min(data.maxLength().orElse(Integer.MAX_VALUE), Families.positions(AdapterFolder.weights(model)));
     }
 
     /** Reads the data as questions of an evaluation, which become {@link #training}. Options select rows once. */
@@ -131,10 +125,10 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     private static List<PromptRow> rows(List<String> files, DataSettings data, EncodeOptions options,
             ModelText text, List<String> warnings) {
         Optional<ChatTemplate> template = text.template();
-        Dataset given = TextOpenings.of(Dataset.read(files, data.forModel(data.promptOptions(), text)),
+        Dataset given = TextOpenings.of(DatasetReader.read(files, data.forModel(data.promptOptions(), text)),
                 data.promptTokens(), text.tokenizer());
         Dataset read = CallArguments.fit(data.withInstructions(given, template), template);
-        warnings.addAll(read.schema().warnings());
+        warnings.addAll(read.mapping().warnings());
         EncodedDataset encoded = ExampleEncoder
                 .of(RowCache.tokenizer(text.tokenizer(), text.folder(), read), template, options)
                 .encode(read, DataKind.PROMPTS);

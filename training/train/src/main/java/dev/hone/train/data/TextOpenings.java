@@ -25,7 +25,7 @@ final class TextOpenings {
             Passage prompt = Passage.user(opening(text.prompt().text(), tokens, tokenizer));
             samples.add(text.withPrompt(prompt));
         }
-        return new Dataset(samples, texts.schema(), texts.skipped());
+        return new Dataset(samples, texts.mapping(), texts.skipped());
     }
 
     private static String opening(String text, int tokens, Tokenizer tokenizer) {

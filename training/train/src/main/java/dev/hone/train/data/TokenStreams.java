@@ -1,12 +1,12 @@
 package dev.hone.train.data;
 
 import module java.base;
-import dev.hone.decision.LongTexts;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.LongTexts;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Mapping;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.Shape;
@@ -57,8 +57,7 @@ final class TokenStreams {
                 rows.add(Sample.document(tokenizer.decode(ids(origin))).at(origin));
             }
         }
-        return new Dataset(rows,
-                new Schema(Shape.TEXT, Map.of("text", "a stream of tokens"), List.of(), DialogueFormat.NONE, List.of()),
+        return new Dataset(rows, Mapping.of(new Schema(Shape.TEXT, Map.of("text", "a stream of tokens"))),
                 Dataset.Skipped.none());
     }
 

@@ -9,11 +9,13 @@ import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Mapping;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
-import dev.hone.text.data.RowCache;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.Schema;
-import dev.hone.text.data.rating.Ratings;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
@@ -25,6 +27,7 @@ import dev.hone.text.encode.Packer;
 import dev.hone.text.encode.PromptCheck;
 import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.encode.Truncation;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -64,7 +67,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     public static TrainingData look(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
         return load(kind, model, data, labelled, SampleOrder.Reads.ALL, Runtime.getRuntime().maxMemory() / LOOK,
-                Optional.empty(), Optional.empty());
+                Optional.empty(), Optional.empty(), UnaryOperator.identity());
     }
 
     /** Loads demonstrations for supervised fine-tuning. */
@@ -80,26 +83,33 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads) {
-        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.empty());
+        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.empty(),
+                UnaryOperator.identity());
+    }
+
+    /** Loads pairs for a method that imitates the chosen answers, without the pairs in which that answer is bad. */
+    public static TrainingData imitablePairs(Path model, DataSettings data, LabelledSettings labelled,
+            SampleOrder.Reads reads) {
+        return load(DataKind.PREFERENCES, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(),
+                Optional.empty(), AnswerChoice::imitable);
     }
 
     /** Loads texts with named classes. */
     public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
         return load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
-                Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input()));
+                Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input()), UnaryOperator.identity());
     }
 
     /** Loads rows for a model with a score head; see {@link ExampleEncoder#forScores}. */
     public static TrainingData forScores(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads, ScorerInput input) {
-        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input));
+        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input),
+                UnaryOperator.identity());
     }
 
     /** How the rows were read, in one line. */
-    public String describe(Schema columns) {
-        return columns.describe() + columns.feedback().map("; "::concat).orElse("")
-                + columns.describeRatings().stream().map("; "::concat).collect(Collectors.joining())
-                + order.mixture().map(mixture -> "; " + mixture).orElse("")
+    public String describe(Mapping columns) {
+        return String.join("; ", columns.lines()) + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }
 
@@ -117,7 +127,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     public Optional<ChatTemplate> template() { return modelText.template(); }
 
     private static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
-            SampleOrder.Reads reads, long characters, Optional<NamedClasses> classes, Optional<ScorerInput> scorer) {
+            SampleOrder.Reads reads, long characters, Optional<NamedClasses> classes, Optional<ScorerInput> scorer,
+            UnaryOperator<Dataset> selection) {
         labelled.requireFor(kind, data);
         new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
                 "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
@@ -126,26 +137,33 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         Optional<ChatTemplate> template = modelText.template();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         if (demonstrations && data.hasStreams()) { return streams(modelText, model, data, reads); }
-        ReadOptions reading = data.forModel(
-                demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
+        ReadOptions reading = data.forModel(data.readOptions(kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
         // The mean of several classes is no class, and a regression finds the mean by itself.
         boolean eachRating = kind == DataKind.GRADED && scorer.isPresent();
         DataSplit split = classes.isPresent()
-                ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
+                ? classes.get().split(data, reading, tokenizer, data.window(model))
                 : DataSplit.of(
                         demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
-                        data, files -> eachRating ? Dataset.readEach(files, reading) : Dataset.read(files, reading));
-        if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
-        Ratings.requireUsed(labelled.ratingScale(),
-                Stream.concat(Stream.of(split.training()), split.evaluation().stream())
-                        .flatMap(rows -> rows.schema().ratings().stream()).toList());
-        int window = Families.window(model, data.maxLength());
-        EncodeOptions options = demonstrations
+                        data, files -> eachRating
+                                ? DatasetReader.read(files, reading, ReadMode.TARGETS)
+                                : DatasetReader.read(files, reading));
+        if (classes.isEmpty()) { requireColumns(split.training(), reading); }
+        Mapping.requireUsed(reading.columns(),
+                Stream.concat(Stream.of(split.training()), split.evaluation().stream()).map(Dataset::mapping).toList());
+        int window = data.window(model);
+        // Dialogues such as those of HH-RLHF were not written for the user's limit.
+        boolean skips = kind == DataKind.PROMPTS && data.skipBadRows() || data.maxLength().isPresent()
+                && reading.dialogueFormat() == DialogueFormat.AUTO
+                && split.training().schema().dialogues() != DialogueFormat.NONE;
+        // An encoder reads every later text through the same window.
+        boolean cuts = data.maxLength().isPresent() || labelled.skipLongRows()
+                || data.truncationMode() != Truncation.KEEP_START
+                || Families.isEncoder(model);
+        EncodeOptions options = (demonstrations
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
-                : labelled.options(window, kind == DataKind.PROMPTS && data.skipBadRows(),
-                        reading.dialogueFormat(), split.training().schema());
-        Dataset training = instructed(changed(split.training(), kind, labelled), data, template);
+                : labelled.options(window, skips)).withCuts(cuts);
+        Dataset training = instructed(selection.apply(changed(split.training(), kind, labelled)), data, template);
         boolean prompted = template.isPresent() && scorer.isEmpty();
         PromptDefaults shared = PromptDefaults.shared(training.samples(), template);
         PromptDefaults defaults = prompted && kind != DataKind.PROMPTS
@@ -164,10 +182,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 data.packing() ? SampleOrder.Reads.ALL : reads,
                 samples -> encoder.encode(samples, kind));
         DataReport report = DataReport.of(spoiled.rows(), encoded.rows(), kind, tokenizer, options);
-        List<String> ratings = training.schema().describeRatings();
-        for (int i = 0; i < ratings.size(); i++) {
-            report = report.fact(i == 0 ? "rating" : "rating " + (i + 1), ratings.get(i));
-        }
+
         if (spoiled.describe().isPresent()) { report = report.fact("spoiled pairs", spoiled.describe().orElseThrow()); }
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
@@ -197,7 +212,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     }
 
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {
-        int window = Families.window(model, data.maxLength());
+        int window = Families.window(model, data.maxLength().orElse(DataSettings.USUAL_LENGTH));
         TokenStreams streams = new TokenStreams(data, text.tokenizer(), window);
         DataSplit split = DataSplit.of(SplitRule.Rows.TEXTS, data, streams::read);
         SampleOrder.Encoded encoded = SampleOrder.encode(split.training(), data.parts(),
@@ -247,13 +262,19 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         });
     }
 
+    /** The tokens of a packed sequence. Without {@code max_length}, it holds the longest row. */
+    public int binLength(DataSettings settings) {
+        return settings.maxLength().orElseGet(() -> training.examples().stream().mapToInt(row -> row.packed().tokens())
+                .reduce(DataSettings.USUAL_LENGTH, Math::max));
+    }
+
     /** The training examples for batches, or packed sequences if packing is enabled. */
     public List<Example> units(DataSettings settings) {
         if (!settings.packing()) { return training.examples(); }
         List<Example> rows = order.mixture().isPresent() // drawn once: all epochs have the same bins
                 ? IntStream.of(order.rows(false, 0, 0)).mapToObj(training.examples()::get).toList()
                 : training.examples();
-        return new Packer(settings.maxLength(), settings.packingStrategy())
+        return new Packer(binLength(settings), settings.packingStrategy())
                 .pack(rows.stream().map(row -> row.sequence(0)).toList()).stream().map(Example::new).toList();
     }
 }

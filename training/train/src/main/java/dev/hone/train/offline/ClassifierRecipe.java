@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
 import dev.hone.model.HubConfig;
-import dev.hone.model.family.Families;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.RewardModel;
@@ -19,9 +18,9 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.guess.ClassNames;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
@@ -94,7 +93,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         Optional<Pooling> pooling = options.pooling().or(() -> Optional.of(settings.model().model())
                 .filter(_ -> fitsHead()).map(HubConfig::read).flatMap(Pooling::ofFrozen));
         RewardModel model = open(pooling, ScoreMeaning.classes(named.names()), dtype, device).reading(named.reading());
-        model.classifier(named.spec(data.tokenizer(), Families.window(settings.text(), settings.data().maxLength())));
+        model.classifier(named.spec(data.tokenizer(), settings.data().window(settings.text())));
         if (fitsHead()) { model.normaliseMean(); }
         return model;
     }

@@ -37,8 +37,8 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     @Override public Reading reading() {
         String groupBy = settings.run().groupBy();
         DataReport report = data.report().withUsed(groupBy.isEmpty() ? RowGroups.COLUMN : groupBy);
-        return new Reading(data.tokenizer(), data.template(), data.describe(report.schema()), report.warnings(),
-                report.schema().shape() == Shape.TEXT);
+        return new Reading(data.tokenizer(), data.template(), data.describe(report.mapping()), report.warnings(),
+                report.mapping().schema().shape() == Shape.TEXT);
     }
 
     @Override public boolean hasImages() { return data.hasImages(); }

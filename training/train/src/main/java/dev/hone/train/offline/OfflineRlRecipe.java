@@ -57,7 +57,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
                     + ": expected different rewards, because the method learns which completions score higher. Add"
                     + " rows with other rewards");
         }
-        this.isBad = Feedback.isBad(data.report().schema().scale(), Arrays.stream(scores).summaryStatistics());
+        this.isBad = Feedback.isBad(data.report().mapping().scale(), Arrays.stream(scores).summaryStatistics());
         this.mean = heads.normaliseRewards() ? seen.mean() : 0;
         this.deviation = heads.normaliseRewards() ? seen.standardDeviation() : 1;
     }
@@ -102,7 +102,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
 
     /** Only people's ratings have a scale that shows which answers are good. */
     private double imitationShare() {
-        boolean rated = data.report().schema().feedback().isPresent();
+        boolean rated = data.report().mapping().feedback().isPresent();
         return settings.find(ImitationSettings.class)
                 .map(imitation -> imitation.share().orElse(rated ? ImitationStep.AUTO_SHARE : 0)).orElse(0.0);
     }

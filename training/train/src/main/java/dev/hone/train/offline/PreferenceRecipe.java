@@ -22,6 +22,7 @@ import dev.hone.text.encode.Packed;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
@@ -33,6 +34,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ImitationSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ReferenceSettings;
 
 /** Trains a policy on preference pairs or on completions with individual labels. */
@@ -47,8 +49,11 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         JobSettings settings = plan.settings();
         new Checks().require(settings.training().rowsPerStep() >= settings.leastRows(), "per_device_train_batch_size",
                 settings.training().rowsPerStep(), "at least 2", "The objective compares the rows of a step.").done();
-        super(settings, objective instanceof PreferenceObjective
-                ? labelled(settings, DataKind.PREFERENCES, SampleOrder.Reads.of(settings))
+        super(settings, objective instanceof PreferenceObjective pairs
+                ? pairs.imitatesChosen()
+                        ? TrainingData.imitablePairs(settings.text(), settings.data(),
+                                settings.own(LabelledSettings.class), SampleOrder.Reads.of(settings))
+                        : labelled(settings, DataKind.PREFERENCES, SampleOrder.Reads.of(settings))
                 : labelled(settings, DataKind.JUDGED, SampleOrder.Reads.ALL));
         this.objective = objective;
         requireRows("training rows", data.training());
@@ -131,7 +136,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
     private List<Example> rows(List<Example> examples, Set<Need> needs, boolean shared) {
         if (needs(Need.MISMATCHED)) {
             return KlCompletions.with(examples, settings.training().perDeviceTrainBatchSize(),
-                    settings.data().maxLength());
+                    settings.data().window(settings.text()));
         }
         return data.kind() == DataKind.PREFERENCES
                 ? RowList.map(examples, pair -> pair(pair, needs).shared(shared))

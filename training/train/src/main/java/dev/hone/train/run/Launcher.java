@@ -1,7 +1,6 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.stored.StoredRun;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -15,13 +14,15 @@ import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
-import dev.hone.text.data.RowCache;
+import dev.hone.stored.StoredRun;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.choice.SettingChoice;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.TimeAccount;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
@@ -112,7 +113,7 @@ public final class Launcher {
         Optional<Objectives.Entry> stored = Optional.of(earlier.manifest()).filter(StoredManifest::hasSettings)
                 .map(StoredRun::method);
         Map<String, Object> columns = earlier.given();
-        columns.keySet().removeIf(key -> !key.equals("columns") || common.origins().containsKey(key));
+        columns.keySet().removeIf(key -> !DataSettings.MAPPING.contains(key) || common.origins().containsKey(key));
         Map<String, Object> fetched = common.given();
         fetched.keySet().retainAll(Set.of("model", "data", "eval_data")); // a method may read other keys differently
         return TimeAccount.planning(() -> earlier.during(() -> RunRules.of(earlier).during(() -> {

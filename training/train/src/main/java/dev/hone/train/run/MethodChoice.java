@@ -11,7 +11,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.SchemaDetector;
+import dev.hone.text.data.guess.SchemaDetector;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -60,7 +60,7 @@ public final class MethodChoice {
 
     /** A reader of the data that a configuration with the records of {@link #SETTINGS} names. */
     static TaskReader reader(Config given) {
-        return new TaskReader(given.get(DataSettings.class), given.get(LabelledSettings.class),
+        return new TaskReader(given.get(DataSettings.class),
                 TaskReader.isEncoder(given.get(ModelSettings.class).model()));
     }
 

@@ -13,10 +13,10 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.Message;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.Microbatches;
@@ -63,7 +63,7 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
     }
 
     private static List<Passage> read(DataSettings data) {
-        return Dataset.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples().stream()
+        return DatasetReader.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples().stream()
                 .map(Sample::prompt).toList();
     }
 
@@ -76,7 +76,7 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
     /** Generates the answers. Call it on all ranks, while the policy has its initial weights. */
     Training addTo(Training training, Decoder policy, Recipe.Reading reading, Run run, StepPlan steps) {
         ModelText text = new ModelText(AdapterFolder.text(settings.text()), reading.tokenizer(), reading.template());
-        int longest = Math.min(policy.longest(), settings.data().maxLength()) - NEW_TOKENS;
+        int longest = Math.min(policy.longest(), settings.data().window(settings.text())) - NEW_TOKENS;
         List<int[]> asked = prompts.stream().map(prompt -> encode(prompt, text))
                 .filter(ids -> ids.length > 0 && ids.length <= longest).limit(steps.to() * rehearsal.rehearsalRows())
                 .toList();

@@ -7,7 +7,7 @@ import dev.hone.eval.GateException;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.backbone.Model;
 import dev.hone.tensor.collective.Collective;
-import dev.hone.text.data.RowCache;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.EarlierRun;

@@ -1,7 +1,6 @@
 package dev.hone.train.settings;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -22,6 +21,10 @@ public record ColumnSettings(
         String completionField,
         @Setting(doc = "Columns by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
+        @Setting(doc = DataSettings.MEANINGS)
+        Map<String, String> meanings,
+        @Setting(doc = DataSettings.IGNORED)
+        List<String> ignoreColumns,
         @Setting(value = "auto", doc = "Turn markers in a text column: hh (\\n\\nHuman: …), hashes (###Human: …), none,"
                 + " or auto to detect them.")
         DialogueFormat dialogueFormat,
@@ -29,7 +32,7 @@ public record ColumnSettings(
         boolean skipBadRows) {
     public ColumnSettings {
         columns = Map.copyOf(columns);
-        LabelledSettings.requireRoles(columns, new Checks())
+        DataSettings.requireMapping(columns, Map.of(), meanings)
                 .require(Stream.of(datasetTextField, messagesField, promptField).filter(name -> !name.isEmpty())
                         .count() < 2, datasetTextField.isEmpty() ? "messages_field" : "dataset_text_field",
                         datasetTextField.isEmpty() ? messagesField : datasetTextField,
@@ -40,15 +43,9 @@ public record ColumnSettings(
     /** All columns are detected. */
     public static ColumnSettings defaults() { return ConfigReader.record(ColumnSettings.class, Map.of()); }
 
-    /** Options for {@link dev.hone.text.data.Dataset#readAny}. */
+    /** Options for rows of any kind. */
     public ReadOptions readOptions() {
-        Map<String, String> parts = new HashMap<>(Map.of("prompt", promptField, "completion", completionField));
-        parts.values().removeIf(String::isEmpty);
-        parts.putAll(columns);
-        String system = Objects.requireNonNullElse(parts.remove("system"), "");
-        Map<String, String> demonstrations = new HashMap<>(Map.of("text", datasetTextField, "messages", messagesField,
-                "prompt", parts.getOrDefault("prompt", ""), "completion", parts.getOrDefault("completion", "")));
-        demonstrations.values().removeIf(String::isEmpty);
-        return new ReadOptions(new Columns(demonstrations, parts, system), dialogueFormat, skipBadRows);
+        return new ReadOptions(Columns.of(datasetTextField, messagesField, promptField, completionField, columns)
+                .withMeanings(meanings).ignoring(ignoreColumns), dialogueFormat, skipBadRows);
     }
 }

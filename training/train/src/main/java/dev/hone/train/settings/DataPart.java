@@ -20,7 +20,8 @@ import dev.hone.text.data.file.DataFiles;
  * @param priority column with a number for each row: a row with 2 is sampled twice as often as a row with 1
  * @param priorityScale exponent of the priority; 0 = equal priorities (arXiv 1511.05952, eq. 1, α)
  * @param stream whether each file is one running text
- * @param encoding of the text files; empty = detected
+ * @param encoding of the text files; empty = UTF-8
+
  */
 public record DataPart(
         @Setting(required = true, doc = "File, folder or glob.")
@@ -37,14 +38,14 @@ public record DataPart(
         double priorityScale,
         @Setting(value = "false", doc = "Read each file as one running text, which is cut into rows of max_length tokens.")
         boolean stream,
-        @Setting(doc = "Encoding of the text files, such as gbk, big5, shift_jis or windows-1252; empty = detected.")
+        @Setting(doc = "Encoding of the text files, such as gbk, big5, shift_jis or windows-1252; empty = UTF-8.")
         String encoding) {
     public DataPart {
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
                 "a priority column as well", "Name the column: priority=COLUMN.").done();
     }
 
-    /** The path with its encoding, as {@link DataFiles#find} and {@link dev.hone.text.data.Dataset#read} take it. */
+    /** The path with its encoding, as {@link DataFiles#find}  takes it. */
     public String input() { return DataFiles.withEncoding(path, encoding); }
 
     /** Whether an epoch has each row once. */

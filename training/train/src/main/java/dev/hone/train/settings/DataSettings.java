@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.RowList;
+import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -16,6 +17,8 @@ import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.ReplyProperties;
+import dev.hone.text.data.rating.Meanings;
+import dev.hone.text.data.rating.RatingScale;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 
@@ -26,7 +29,7 @@ public record DataSettings(
                 "dataset_name",
                 "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz"
                         + " or .zst. Options select the rows of an epoch: (share=0.2), (size=1000), (weight=2),"
-                        + " (priority=COLUMN). (encoding=gbk) replaces the detected encoding.")
+                        + " (priority=COLUMN). (encoding=gbk) reads text that is not UTF-8.")
         List<String> data,
         @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.")
         List<String> evalData,
@@ -41,6 +44,14 @@ public record DataSettings(
         String promptField,
         @Setting(doc = "Column with completions, or with the expected answers of prompts; empty = detected.")
         String completionField,
+        @Setting(doc = DataSettings.COLUMNS)
+        Map<String, String> columns,
+        @Setting(doc = DataSettings.SCALES)
+        Map<String, String> ratingScale,
+        @Setting(doc = DataSettings.MEANINGS)
+        Map<String, String> meanings,
+        @Setting(doc = DataSettings.IGNORED)
+        List<String> ignoreColumns,
         @Setting(value = "0", min = 0, doc = "Use the first tokens of each text as the prompt, which the model"
                 + " continues; 0 = whole prompts.")
         int promptTokens,
@@ -57,9 +68,9 @@ public record DataSettings(
         Map<String, String> chatTemplateKwargs,
         @Setting(doc = "System message for dialogues and prompts that have none.")
         String systemPrompt,
-        @Setting(value = "1024", min = 2, aliases = "max_seq_length", doc = "Maximum tokens per row; longer rows are"
-                + " truncated.")
-        int maxLength,
+        @Setting(min = 2, aliases = "max_seq_length", doc = "Maximum tokens per row; longer rows are truncated. Default:"
+                + " whole rows, up to the model's context; 1024 for streams.")
+        Optional<Integer> maxLength,
         @Setting(value = "keep_start", doc = "Part of a long row to keep.")
         Truncation truncationMode,
         @Setting(doc = "Compute the loss only on the last reply. Default: true for prompt-completion data.")
@@ -92,8 +103,31 @@ public record DataSettings(
         Map<String, String> imageProcessor,
         @Setting(doc = "Columns with the images of a row, for a model that sees; empty = detected.")
         List<String> imageField) {
+    public static final String COLUMNS = "Columns by role, such as chosen=better_answer or prompt=context+question;"
+            + " other columns are detected. docs/data.md lists the roles.";
+    public static final String SCALES = "Worst and best rating by column, such as stars=1..10, grade=6..1 or"
+            + " is_spam=true..false. Default: from the column's name and cells.";
+    public static final String MEANINGS = "What the values of a judgement or a status mean, as COLUMN:VALUE=MEANING, such as"
+            + " winner:A++=first. A meaning is first, second, none, good, bad, safe, unsafe, kept, dropped or a number.";
+    public static final String IGNORED = "Columns that get no role, even if they look like a judgement, a status or the id"
+            + " of a conversation.";
+    /** The keys that say how files are read. Other commands have them too. */
+    public static final Set<String> READING = Set.of("data", "dataset_text_field", "messages_field", "prompt_field",
+            "completion_field", "columns", "rating_scale", "meanings", "ignore_columns", "dialogue_format",
+            "skip_bad_rows");
+    /** The keys that correct the mapping. A resumed run keeps them without their flags. */
+    public static final List<String> MAPPING = List.of("columns", "rating_scale", "meanings", "ignore_columns");
+    /** The tokens of a row if neither max_length nor the data gives them. */
+    public static final int USUAL_LENGTH = 1024;
+
     public DataSettings {
-        new Checks()
+        columns = Collections.unmodifiableMap(new TreeMap<>(columns));
+        ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
+        meanings = Collections.unmodifiableMap(new TreeMap<>(meanings));
+        requireMapping(columns, ratingScale, meanings)
+                .require(promptField.isEmpty() || !columns.containsKey("prompt") && !columns.containsKey("completion"),
+                        "prompt_field", promptField, "no value if --columns names prompt or completion",
+                        "Name each column in only one setting.")
                 .require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data",
                         "0",
                         "Give eval_data or eval_split, not both.")
@@ -102,6 +136,22 @@ public record DataSettings(
                 .done();
         DataPart.all("data", data);
         DataPart.all("eval_data", evalData);
+    }
+
+    /** The checks of the settings {@code columns}, {@code rating_scale} and {@code meanings}. */
+    public static Checks requireMapping(Map<String, String> columns, Map<String, String> scales,
+            Map<String, String> meanings) {
+        Checks checks = new Checks();
+        new TreeMap<>(columns).forEach((part, column) -> checks
+                .require(Columns.PARTS.contains(part), "columns", part + "=" + column,
+                        "a role before the =, one of " + String.join(", ", new TreeSet<>(Columns.PARTS)))
+                .require(!column.isEmpty(), "columns", part + "=", "a column name after the ="));
+        return Meanings.require(meanings, RatingScale.require(scales, checks));
+    }
+
+    /** The most tokens of a row for a model. */
+    public int window(Path model) {
+        return Families.window(model, maxLength.orElseGet(() -> Math.max(USUAL_LENGTH, Families.positions(model))));
     }
 
     /** The training data sets with their options for an epoch. */
@@ -121,7 +171,7 @@ public record DataSettings(
     }
 
     /** Checks that prompt and completion columns are named together. */
-    void requirePartners() {
+    private void requirePartners() {
         new Checks().require(promptField.isEmpty() == completionField.isEmpty(),
                 promptField.isEmpty() ? "prompt_field" : "completion_field", "empty",
                 "a column, because the other one is set", "Name both columns or neither.").done();
@@ -168,29 +218,34 @@ public record DataSettings(
         new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();
         Message first = Message.system(systemPrompt);
-        return new Dataset(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
+        return given.with(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
                 && prompt.messages().stream().noneMatch(turn -> turn.role() == Role.SYSTEM)
                         ? sample.withPrompt(
                                 prompt.with(Stream.concat(Stream.of(first), prompt.messages().stream()).toList()))
-                        : sample),
-                given.schema(), given.skipped());
+                        : sample));
     }
 
-    /** Options for reading the files. */
-    public ReadOptions readOptions() {
-        requirePartners();
-        return new ReadOptions(new Columns(datasetTextField, messagesField, promptField, completionField, ""),
-                dialogueFormat, skipBadRows);
-    }
+    /** Options for reading demonstrations. */
+    public ReadOptions readOptions() { return readOptions(DataKind.DEMONSTRATIONS); }
 
     /** Options for reading prompts. All other columns remain available to rewards by their names. */
-    public ReadOptions promptOptions() {
-        String column = !promptField.isEmpty()
-                ? promptField
-                : !messagesField.isEmpty() ? messagesField : datasetTextField;
-        Map<String, String> parts = new HashMap<>(Map.of("prompt", column, "completion", completionField));
-        parts.values().removeIf(String::isEmpty);
-        return new ReadOptions(Columns.ofParts(parts), dialogueFormat, skipBadRows, DataKind.PROMPTS);
+    public ReadOptions promptOptions() { return readOptions(DataKind.PROMPTS); }
+
+    public ReadOptions readOptions(DataKind kind) {
+        if (kind != DataKind.PROMPTS) { requirePartners(); }
+        Columns named = switch (kind) {
+            case DEMONSTRATIONS -> Columns.of(datasetTextField, messagesField, promptField, completionField, columns);
+            case PROMPTS ->
+                Columns.of("", "", first(promptField, messagesField, datasetTextField), completionField, columns)
+                        .asParts();
+            default -> Columns.of("", "", promptField, first(completionField, datasetTextField), columns).asParts();
+        };
+        return new ReadOptions(named.withScales(ratingScale).withMeanings(meanings).ignoring(ignoreColumns),
+                dialogueFormat, skipBadRows, kind);
+    }
+
+    private static String first(String... names) {
+        return Stream.of(names).filter(name -> !name.isEmpty()).findFirst().orElse("");
     }
 
     /** The same settings with another column for completions. */
@@ -201,8 +256,8 @@ public record DataSettings(
 
     private DataSettings with(List<String> files, String completionField) {
         return new DataSettings(files, evalData, evalSplit, datasetTextField, messagesField, promptField,
-                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
-                systemPrompt, maxLength, truncationMode,
+                completionField, columns, ratingScale, meanings, ignoreColumns, promptTokens, dialogueFormat,
+                skipBadRows, chatTemplate, chatTemplateKwargs, systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
                 propertyDropout, imageFolder, imageSources, imageProcessor, imageField);
     }
@@ -212,9 +267,8 @@ public record DataSettings(
      * maximum length.
      */
     public DataSettings demonstrations(List<String> files) {
-        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate,
-                chatTemplateKwargs,
-                systemPrompt, maxLength,
+        return new DataSettings(files, List.of(), 0, "", "", "", "", Map.of(), Map.of(), Map.of(), ignoreColumns, 0,
+                dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs, systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
                 List.of(), 0,
                 imageFolder, imageSources, imageProcessor, List.of());

@@ -5,24 +5,15 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.PairOptions;
-import dev.hone.text.data.ReadOptions;
-import dev.hone.text.data.Schema;
-import dev.hone.text.data.rating.RatingScale;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Truncation;
 
 /** How to read data with labels for completions: pairs, verdicts, rankings and scores. */
 @SettingGroup("Labelled data")
 public record LabelledSettings(
-        @Setting(doc = "Columns by role, such as chosen=better_answer or prompt=context+question; other columns are"
-                + " detected. Roles: prompt, system, tools, history, chosen, rejected, margin, reference, completion,"
-                + " label, answers, scores, ranks, best, score, prefix, steps, labels, first, second, better, safer,"
-                + " first_better, first_safer, first_safe, second_safe.")
-        Map<String, String> columns,
+
         @Setting(value = "false", doc = "Skip and count rows that exceed max_length even with a shortened prompt,"
                 + " instead of stopping. Completions are never truncated.")
         boolean skipLongRows,
@@ -44,9 +35,7 @@ public record LabelledSettings(
         @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row, such as 0.3. Each prefers the"
                 + " best answer to that of the most similar prompt, which teaches the details of a prompt.")
         double similarPromptPairs,
-        @Setting(doc = "Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false."
-                + " Default: from the column's name and cells.")
-        Map<String, String> ratingScale,
+
         @Setting(value = "0", min = 0, max = 4, doc = "Further pairs per training row of a reward model. The loser has a"
                 + " changed detail in its prompt, omits a sentence, or echoes the prompt. A row with such a pair gets"
                 + " none from similar_prompt_pairs.")
@@ -54,23 +43,11 @@ public record LabelledSettings(
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
-        columns = Map.copyOf(columns);
-        ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
-        Checks checks = RatingScale.require(ratingScale, requireRoles(columns, new Checks()));
-        checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
+        new Checks().require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
                 "The separator's last token carries the label of a step.").done();
     }
 
-    /** Adds the checks of the setting {@code columns}. */
-    static Checks requireRoles(Map<String, String> columns, Checks checks) {
-        new TreeMap<>(columns).forEach((part, column) -> checks
-                .require(Columns.PARTS.contains(part), "columns", part + "=" + column,
-                        "a role before the =, one of " + String.join(", ", new TreeSet<>(Columns.PARTS)))
-                .require(!column.isEmpty(), "columns", part + "=", "a column name after the ="));
-        return checks;
-    }
-
-    /** The defaults: detected columns, pairs of the best and any other completion, no skipped rows. */
+    /** The defaults: pairs of the best and any other completion, no skipped rows. */
     public static LabelledSettings defaults() { return ConfigReader.record(LabelledSettings.class, Map.of()); }
 
     /** The step separator with line breaks and tabs. */
@@ -80,32 +57,12 @@ public record LabelledSettings(
     public PairOptions pairOptions() { return new PairOptions(pairChoice, pairSeed, lengthPenalty, marginScale); }
 
     /**
-     * Options for encoding samples. If dialogues were detected in the texts, as in HH-RLHF, rows that are too long are
-     * skipped and counted, because the data was not written for this model.
+     * Options for encoding samples.
      *
      * @param skip whether to skip rows that are too long in any case
-     * @param asked the dialogue format in the settings
-     * @param schema the detected schema
      */
-    public EncodeOptions options(int maxLength, boolean skip, DialogueFormat asked, Schema schema) {
-        boolean found = asked == DialogueFormat.AUTO && schema.dialogues() != DialogueFormat.NONE;
-        return EncodeOptions.of(maxLength).withSkipLongRows(skip || skipLongRows || found)
-                .withStepSeparator(separator());
-    }
-
-    /** Options for reading the files, with the columns of both records. */
-    public ReadOptions readOptions(DataSettings data, DataKind kind) {
-        boolean prompts = kind == DataKind.PROMPTS;
-        if (prompts && columns.isEmpty()) { return data.promptOptions(); }
-        if (!prompts) { data.requirePartners(); }
-        Map<String, String> parts = new TreeMap<>(columns);
-        String system = parts.getOrDefault("system", "");
-        parts.remove("system");
-        if (!data.promptField().isEmpty()) { parts.putIfAbsent("prompt", data.promptField()); }
-        if (!data.completionField().isEmpty()) { parts.putIfAbsent("completion", data.completionField()); }
-        if (!data.datasetTextField().isEmpty()) { parts.putIfAbsent("completion", data.datasetTextField()); }
-        return new ReadOptions(Columns.ofParts(parts).withSystem(system).withScales(ratingScale), data.dialogueFormat(),
-                data.skipBadRows(), kind);
+    public EncodeOptions options(int maxLength, boolean skip) {
+        return EncodeOptions.of(maxLength).withSkipLongRows(skip || skipLongRows).withStepSeparator(separator());
     }
 
     /**
@@ -116,13 +73,8 @@ public record LabelledSettings(
     public void requireFor(DataKind kind, DataSettings data) {
         Checks checks = new Checks();
         if (kind == DataKind.DEMONSTRATIONS) {
-            checks.require(columns.isEmpty(), "columns", columns, "nothing, for demonstrations",
-                    "For demonstrations, name the columns with dataset_text_field, messages_field, or prompt_field"
-                            + " and completion_field.")
-                    .require(ratingScale.isEmpty(), "rating_scale", ratingScale, "nothing, for demonstrations",
-                            "Give the column a role too, with --columns score=NAME or label=NAME.")
-                    .require(!skipLongRows, "skip_long_rows", true, "false, for demonstrations",
-                            "Demonstrations that are too long are truncated.");
+            checks.require(!skipLongRows, "skip_long_rows", true, "false, for demonstrations",
+                    "Set max_length to truncate long demonstrations.");
         } else {
             requireLabelled(kind, data, checks);
         }
@@ -167,10 +119,6 @@ public record LabelledSettings(
                 .require(data.datasetTextField().isEmpty() || kind == DataKind.GRADED || kind == DataKind.PROMPTS,
                         "dataset_text_field",
                         data.datasetTextField(), "nothing, for " + kind.title(),
-                        "Name the columns of this data with the setting columns.")
-                .require(data.promptField().isEmpty()
-                        || !columns.containsKey("prompt") && !columns.containsKey("completion"), "prompt_field",
-                        data.promptField(), "no value if --columns names prompt or completion",
-                        "Name each column in only one setting.");
+                        "Name the columns of this data with the setting columns.");
     }
 }

@@ -9,6 +9,7 @@ import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.optim.LearningSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The defaults of one method, from {@code defaults.yaml}. LoRA has a higher learning rate. If {@code out} contains a
@@ -17,6 +18,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  */
 record MethodDefaults(Map<String, String> ofMethod) implements Defaults {
     private static final Map<String, Map<String, String>> ALL = all();
+
     private static final String RATE = "learning_rate";
     private static final String CRITIC_RATE = "critic_learning_rate";
     /** The most steps of a short run. Adam's usual momentum would use only a part of its last batches. */
@@ -43,7 +45,7 @@ record MethodDefaults(Map<String, String> ofMethod) implements Defaults {
 
     @Override public Map<String, String> of(Function<String, Optional<String>> given) {
         Map<String, String> defaults = new LinkedHashMap<>(forTrainMode(given));
-        if (defaults.isEmpty()) { return defaults; }
+        defaults.put("max_length", "");
         StoredManifest former = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")))
                 .map(MethodDefaults::manifest).orElse(StoredManifest.NONE);
         Set<String> stated = former.origins().keySet();
@@ -51,6 +53,13 @@ record MethodDefaults(Map<String, String> ofMethod) implements Defaults {
             if (former.hasSettings() && !stated.contains(key)) { return former.text(key); }
             return applies(key, given) ? text : "";
         });
+        if (isTrue(given.apply("resume"))) {
+            former.settings().forEach((key, value) -> {
+                if (DataSettings.MAPPING.contains(key) && !value.equals(List.of())) {
+                    defaults.put(key, JsonMapper.shared().writeValueAsString(value));
+                }
+            });
+        }
         defaults.values().removeIf(String::isEmpty); // these keep the default of their record
         return defaults;
     }

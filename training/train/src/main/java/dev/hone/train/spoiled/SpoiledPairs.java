@@ -95,7 +95,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
             }
         }
         missing.removeAll(counts.keySet());
-        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing, further);
+        return new SpoiledPairs(new Dataset(rows, given.mapping(), given.skipped()), counts, missing, further);
     }
 
     private static boolean wants(int row, double share) { return turns(row, share).count() > 0; }

@@ -9,13 +9,14 @@ import dev.hone.hub.Hub;
 import dev.hone.objective.ClassObjective;
 import dev.hone.objective.Objective;
 import dev.hone.objective.registry.MethodKind;
-import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -24,9 +25,12 @@ import dev.hone.train.settings.RunSettings;
 
 /** Checks data files and their columns without a model, so that a mistake costs no download. */
 public final class DataCheck {
-    private static final Set<String> READING_KEYS = Set.of("data", "dataset_text_field", "messages_field",
-            "prompt_field",
-            "completion_field");
+    /** Settings that name several kinds of data. */
+    public interface Source {
+        List<Reading> readings();
+    }
+
+    public record Reading(DataSettings data, DataKind kind, ReadMode mode) {}
 
     private DataCheck() {}
 
@@ -34,47 +38,61 @@ public final class DataCheck {
     public static Config resolve(Config config, Hub given) {
         Hub hub = config.find(RunSettings.class).map(run -> given.resuming(run.earlier().manifest().settingsByWord()))
                 .orElse(given);
-        Stream<String> models = names(config, kind -> kind != Setting.Names.DATASET && kind != Setting.Names.OTHER);
-        if (models.noneMatch(Hub::isRemote)) { return hub.resolve(config); }
+        List<String> remote = names(config, kind -> kind != Setting.Names.DATASET && kind != Setting.Names.OTHER)
+                .filter(Hub::isRemote).toList();
+        if (remote.isEmpty()) { return hub.resolve(config); }
         Config withData = hub.resolveData(config);
-        require(withData);
+        require(withData, remote.stream().anyMatch(name -> Hub.cached(name).isEmpty()));
         return hub.resolve(withData);
     }
 
     /**
-     * Checks the local data of any command. Data sets on the hub are left out.
+     * Checks the first rows of the local data of any command. Data sets on the hub are left out.
      *
      * @throws dev.hone.text.DataException if a file is missing or unreadable, or if its columns do not fit the command
      */
-    public static void require(Config config) {
+    public static void require(Config config) { require(config, false); }
+
+    /** @param whole whether to check all rows */
+    private static void require(Config config, boolean whole) {
         local(names(config, Setting.Names.DATASET::equals).toList()).forEach(input -> DataFiles.find(List.of(input)));
+        config.records().stream().filter(Source.class::isInstance).flatMap(each -> ((Source) each).readings().stream())
+                .forEach(each -> require(DataFolder.forTraining(local(each.data().inputs())),
+                        List.of(each.data().readOptions(each.kind())), each.mode(), whole));
         Optional<DataSettings> settings = config.find(DataSettings.class).or(() -> asDataSettings(config));
         if (settings.isEmpty() || settings.get().hasStreams()) { return; }
         // A resumed run keeps its own reading, which today's detection may refuse.
         if (config.find(RunSettings.class).filter(run -> !run.resumedSettings().isEmpty()).isPresent()) { return; }
         DataSettings data = settings.get();
-        LabelledSettings labelled = config.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults);
-        if (mayBeClasses(config, data, labelled)) { return; }
+        if (mayBeClasses(config, data, whole)) { return; }
         List<ReadOptions> readings = kinds(config, data).stream()
-                .map(kind -> kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
-                .toList();
-        for (List<String> inputs : List.of(DataFolder.forTraining(local(data.inputs())),
-                DataFolder.forEvaluation(local(data.evalInputs())))) {
-            if (!inputs.isEmpty()) { SchemaDetector.requireAny(inputs, readings); }
-        }
+                .map(kind -> data.readOptions(kind).withFields(data.fields())).toList();
+        ReadMode mode = config.find(RunSettings.class).isPresent() ? ReadMode.COMBINED : ReadMode.EACH;
+        require(DataFolder.forTraining(local(data.inputs())), readings, mode, whole);
+        require(DataFolder.forEvaluation(local(data.evalInputs())), readings, mode, whole);
+    }
+
+    private static void require(List<String> inputs, List<ReadOptions> readings, ReadMode mode, boolean whole) {
+        if (!inputs.isEmpty()) { DatasetReader.requireAny(inputs, readings, mode, whole); }
+    }
+
+    /** Whether the command is {@code hone train}. */
+    private static boolean chooses(Config config) {
+        return config.find(LabelledSettings.class).isPresent() && config.find(RunSettings.class).isPresent()
+                && config.find(Objective.class).isEmpty();
     }
 
     /** For {@code hone train}, the model decides whether two columns with other names are a text and its class. */
-    private static boolean mayBeClasses(Config config, DataSettings data, LabelledSettings labelled) {
+    private static boolean mayBeClasses(Config config, DataSettings data, boolean whole) {
         boolean certain = config.find(ClassObjective.class).isPresent();
         List<String> inputs = DataFolder.forTraining(local(data.inputs()));
-        boolean chooses = Stream.of(LabelledSettings.class, RunSettings.class)
-                .allMatch(type -> config.find(type).isPresent())
-                && config.find(Objective.class).isEmpty();
-        if (!certain && !chooses) { return false; }
+        if (!certain && !chooses(config)) { return false; }
         if (data.promptField().isEmpty() != data.completionField().isEmpty()) { return false; }
-        ReadOptions options = labelled.readOptions(data, DataKind.GRADED);
-        if (inputs.isEmpty() || ClassColumns.find(inputs, options, certain).isPresent()) { return true; }
+        ReadOptions options = data.readOptions(DataKind.GRADED);
+        if (inputs.isEmpty()) { return true; }
+        Optional<ClassColumns> found = ClassColumns.find(inputs, options, certain);
+        found.filter(_ -> whole).ifPresent(columns -> columns.read(inputs, options.withCharacters(1)));
+        if (found.isPresent()) { return true; }
         Optional<ClassColumns> possible = ClassColumns.find(inputs, options, true);
         if (possible.isEmpty()) { return false; }
         ModelSettings model = config.find(ModelSettings.class).orElseThrow();
@@ -86,34 +104,37 @@ public final class DataCheck {
     /** The kinds of data that the command may accept. If none fits, the message is about the first. */
     private static List<DataKind> kinds(Config config, DataSettings data) {
         Optional<Record> objective = config.records().stream().filter(Objective.class::isInstance).findFirst();
+        if (objective.isEmpty() && data.promptField().isEmpty() != data.completionField().isEmpty()) {
+            return List.of(DataKind.PROMPTS);
+        }
         if (objective.isEmpty()) {
-            return data.promptField().isEmpty() == data.completionField().isEmpty()
-                    ? List.of(DataKind.values())
-                    : List.of(DataKind.PROMPTS);
+            TaskReader reader = new TaskReader(data.with(local(data.inputs())), false);
+            boolean onlyData = chooses(config) && !local(data.inputs()).isEmpty() && Stream
+                    .of("reward", "reward_model", "environment", "teacher_model", "teacher_url", "privileged_context")
+                    .noneMatch(config.origins()::containsKey);
+            return Optional.of(reader).filter(_ -> onlyData).flatMap(each -> each.supervision(true))
+                    .map(found -> List.of(reader.options(found).kind())).orElse(List.of(DataKind.values()));
         }
         if (objective.get() instanceof ClassObjective classes) {
             return List.of(classes.ofSteps() ? DataKind.STEPS : DataKind.GRADED);
         }
-        return switch (MethodKind.of(objective.get().getClass(), config.find(RolloutSettings.class).isPresent())) {
-            case DEMONSTRATIONS, DISTILLATION -> List.of(DataKind.DEMONSTRATIONS);
-            case PAIRS -> List.of(DataKind.PREFERENCES);
-            case LABELS -> List.of(DataKind.JUDGED);
-            case OFFLINE_RL -> List.of(DataKind.GRADED);
-            case REWARD_MODEL -> List.of(DataKind.PREFERENCES, DataKind.RANKED, DataKind.GRADED, DataKind.SAFETY);
-            case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> List.of(DataKind.PROMPTS);
-        };
+        MethodKind method = MethodKind.of(objective.get().getClass(), config.find(RolloutSettings.class).isPresent());
+        if (method == MethodKind.DISTILLATION) { return List.of(DataKind.DEMONSTRATIONS); }
+        return TaskReader.supervision(method).map(found -> List.of(new TaskReader(data, false).options(found).kind()))
+                .orElse(List.of(DataKind.PREFERENCES, DataKind.RANKED, DataKind.GRADED, DataKind.SAFETY));
     }
 
     /** Commands such as {@code generate} and {@code score} declare the keys for files and columns in other records. */
     private static Optional<DataSettings> asDataSettings(Config config) {
         Map<String, Object> values = new HashMap<>(config.toMap());
-        boolean namesRoles = values.get("columns") instanceof Map<?, ?> roles && !roles.isEmpty();
-        values.keySet().retainAll(READING_KEYS);
+        if (values.get("columns") instanceof Map<?, ?> roles && !roles.isEmpty()) { // these commands allow both
+            Stream.of("prompt", "completion").filter(roles::containsKey)
+                    .forEach(role -> values.replace(role + "_field", ""));
+        }
+        values.keySet().retainAll(DataSettings.READING);
         boolean readsRows = values.containsKey("prompt_field") && values.get("data") instanceof List<?> files
                 && !files.isEmpty();
-        return readsRows && !namesRoles
-                ? Optional.of(ConfigReader.record(DataSettings.class, values))
-                : Optional.empty();
+        return readsRows ? Optional.of(ConfigReader.record(DataSettings.class, values)) : Optional.empty();
     }
 
     private static List<String> local(List<String> inputs) {

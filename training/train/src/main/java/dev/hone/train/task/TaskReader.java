@@ -10,18 +10,18 @@ import dev.hone.model.head.SentenceModules;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.annotation.AnnotationFolder;
-import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Feedback;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.ClassColumns;
+import dev.hone.text.data.guess.DatasetReader;
+import dev.hone.text.data.guess.SchemaDetector;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.RunSettings;
 
 /** Finds the supervision in the columns of some data, and reads its {@link Task}. It inspects the first rows at most once. */
@@ -30,7 +30,7 @@ public final class TaskReader {
     private static final int STREAM_ROWS = 100_000;
 
     private final DataSettings data;
-    private final LabelledSettings labelled;
+
     private final boolean encoder;
     private final Map<ReadOptions, List<DataKind>> kinds = new HashMap<>();
     private Optional<ClassColumns> classes = Optional.empty();
@@ -39,9 +39,9 @@ public final class TaskReader {
     private boolean detected;
 
     /** @param encoder whether the model can only classify, so that any two columns are a text and its class */
-    public TaskReader(DataSettings data, LabelledSettings labelled, boolean encoder) {
+    public TaskReader(DataSettings data, boolean encoder) {
         this.data = data;
-        this.labelled = labelled;
+
         this.encoder = encoder;
     }
 
@@ -53,8 +53,9 @@ public final class TaskReader {
                 data.promptField().isEmpty() ? data.datasetTextField() : data.promptField(), "label",
                 data.completionField()));
         columns.values().removeIf(String::isEmpty);
-        TaskReader reader = new TaskReader(ConfigReader.record(DataSettings.class, values),
-                ConfigReader.record(LabelledSettings.class, Map.of("columns", columns)), true);
+        columns.putAll(data.columns());
+        values.put("columns", columns);
+        TaskReader reader = new TaskReader(ConfigReader.record(DataSettings.class, values), true);
         reader.searched = true;
         reader.classes = ClassColumns
                 .texts(DataFolder.forTraining(data.inputs()), reader.options(Supervision.CLASSES), trained)
@@ -89,8 +90,8 @@ public final class TaskReader {
         if (data.hasStreams() || onlyData && namesTexts()) {
             return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> onlyData);
         }
-        List<DataKind> found = new ArrayList<>(kinds(labelled.readOptions(data, DataKind.PROMPTS)));
-        if (onlyData && labelled.columns().isEmpty()) { found.addAll(kinds(data.readOptions())); }
+        List<DataKind> found = new ArrayList<>(kinds(data.readOptions(DataKind.PROMPTS)));
+        if (onlyData) { found.addAll(kinds(data.readOptions())); }
         if (found.contains(DataKind.PREFERENCES)) { return Optional.of(Supervision.PAIRS); }
         if (found.contains(DataKind.JUDGED)) { return Optional.of(Supervision.VERDICTS); }
         if (found.contains(DataKind.GRADED)) { return Optional.of(Supervision.SCORES); }
@@ -110,7 +111,7 @@ public final class TaskReader {
                 || folders.stream().noneMatch(AnnotationFolder::hasBadRating)) {
             return false;
         }
-        return Dataset.read(data.inputs(), options(Supervision.VERDICTS)).samples().stream().map(Feedback::value)
+        return DatasetReader.read(data.inputs(), options(Supervision.VERDICTS)).samples().stream().map(Feedback::value)
                 .distinct()
                 .count() == 2;
     }
@@ -137,12 +138,12 @@ public final class TaskReader {
 
     private boolean namesTexts() { return !(data.datasetTextField() + data.messagesField()).isEmpty(); }
 
-    private ReadOptions options(Supervision supervision) {
+    ReadOptions options(Supervision supervision) {
         return switch (supervision) {
             case DEMONSTRATIONS -> data.readOptions();
-            case PAIRS -> labelled.readOptions(data, DataKind.PREFERENCES);
-            case VERDICTS -> labelled.readOptions(data, DataKind.JUDGED);
-            case SCORES, CLASSES -> labelled.readOptions(data, DataKind.GRADED);
+            case PAIRS -> data.readOptions(DataKind.PREFERENCES);
+            case VERDICTS -> data.readOptions(DataKind.JUDGED);
+            case SCORES, CLASSES -> data.readOptions(DataKind.GRADED);
             case REWARD, TEACHER, FOREIGN_TEACHER, HINT -> data.promptOptions();
         };
     }
@@ -156,8 +157,9 @@ public final class TaskReader {
         List<String> files = DataFolder.forTraining(data.inputs());
         ReadOptions reading = data.forModel(options(supervision), data.text(model)).withFields(data.fields());
         Optional<ClassColumns> columns = supervision == Supervision.CLASSES ? classes() : Optional.empty();
-        Dataset rows = columns.map(each -> each.read(files, reading)).orElseGet(() -> Dataset.read(files, reading));
-        if (detected && supervision == Supervision.DEMONSTRATIONS) { Feedback.requireUnjudged(files, rows.schema()); }
+        Dataset rows = columns.map(each -> each.read(files, reading))
+                .orElseGet(() -> DatasetReader.read(files, reading));
+
         if (detected && supervision == Supervision.SCORES) { Feedback.requireGood(files, rows); }
         List<Sample> samples = rows.samples();
         return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run.taskKind(),

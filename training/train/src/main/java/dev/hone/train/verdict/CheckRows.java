@@ -38,7 +38,7 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
         Selection kept = select(drawn, data.evaluation().isPresent(), sample, data.trainingSamples());
         return new CheckRows(data.kind(), kept.source, kept.of(rows.examples()::get), kept.of(sample),
                 data.evaluation().isPresent() ? data.reportSamples() : kept.of(sample), data.trainingSamples(),
-                settings.data().packing() ? settings.data().maxLength() : trainedTokens(data, settings, model));
+                settings.data().packing() ? data.binLength(settings.data()) : trainedTokens(data, settings, model));
     }
 
     record Selection(RowKind source, int[] rows) {

@@ -9,11 +9,11 @@ import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class GeneralQuestions {
     /** @throws DataException if the files cannot be read, or if a question has no answer */
     static List<Question> read(List<String> files) {
         DataSettings data = ConfigReader.record(DataSettings.class, Map.of("data", files));
-        List<Sample> rows = Dataset.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples();
+        List<Sample> rows = DatasetReader.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples();
         int[] selected = Mixture.heldOut(data.parts(), rows);
         List<Question> questions = new ArrayList<>();
         for (int index : CheckBudget.draw(selected.length)) {

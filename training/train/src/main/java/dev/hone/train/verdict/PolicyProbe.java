@@ -60,7 +60,8 @@ final class PolicyProbe implements TaskProbe {
         this.rows = CheckRows.of(subject.data(), settings, subject.policy());
         boolean demonstrations = rows.kind() == DataKind.DEMONSTRATIONS;
         this.questions = new RowQuestions(writer(subject.policy()), rows, task,
-                demonstrations && subject.data().learned() != LossMode.COMPLETION_ONLY, settings.data().maxLength());
+                demonstrations && subject.data().learned() != LossMode.COMPLETION_ONLY,
+                settings.data().window(settings.text()));
         boolean answers = questions.haveAnswers(demonstrations ? Integer.MAX_VALUE : ANSWER_TOKENS);
         boolean facts = rows() == RowKind.FACTS;
         if (demonstrations && answers) {

@@ -1,7 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.guess.ClassNames;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict.Status;

@@ -2,7 +2,6 @@ package dev.hone.train.verdict;
 
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
-import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.data.DataKind;
@@ -60,7 +59,7 @@ final class ScorerProbe implements TaskProbe {
         this.rows = CheckRows.of(subject.data(), settings, model.backbone());
         this.tokenizer = subject.data().tokenizer();
         this.encoder = model.encoder(tokenizer, subject.data().template(),
-                EncodeOptions.of(Families.window(settings.text(), settings.data().maxLength())));
+                EncodeOptions.of(settings.data().window(settings.text())));
         this.shown = settings.run().samples();
         this.facts = subject.facts();
         this.guard = guard;

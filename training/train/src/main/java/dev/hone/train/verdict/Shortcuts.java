@@ -2,10 +2,10 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.rollout.ModelText;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.PromptGroups;
@@ -42,7 +42,7 @@ public record Shortcuts(Map<UUID, List<String>> named) {
         if (files.isEmpty()) { return OF_ROWS; }
         DataSettings data = prompts.demonstrations(files);
         Map<UUID, List<String>> named = new HashMap<>();
-        for (Sample row : Dataset.read(DataFolder.forEvaluation(data.inputs()),
+        for (Sample row : DatasetReader.read(DataFolder.forEvaluation(data.inputs()),
                 data.forModel(data.readOptions(), text.get())).samples()) {
             row.answers().forEach(answer -> named.computeIfAbsent(key(row.prompt()), _ -> new ArrayList<>())
                     .add(answer.text()));

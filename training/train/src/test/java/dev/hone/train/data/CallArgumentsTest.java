@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +24,7 @@ class CallArgumentsTest {
                         {"messages": [{"role": "user", "content": "Weather?"}, {"role": "assistant", "content": null, "tool_calls": \
                         [{"type": "function", "function": {"name": "f", "arguments": "{\\"city\\": \\"Rome\\", \\"days\\": [1, 2]}"}}]}]}
                         """);
-        Dataset read = Dataset.read(List.of(file.toString()), ReadOptions.defaults());
+        Dataset read = DatasetReader.read(List.of(file.toString()), ReadOptions.defaults());
         for (String form : List.of("c.function.arguments | tojson", "c.function.arguments")) {
             ChatTemplate template = ChatTemplate.parse(CALL.formatted(form));
             Dataset fitted = CallArguments.fit(read, Optional.of(template));

@@ -9,8 +9,8 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.DataSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,8 +43,8 @@ class MixtureTest {
 
     private Optional<Mixture> mixture(String... entries) {
         DataSettings data = settings(entries);
-        return Mixture.of(data.parts(), Dataset.read(data.inputs(), ReadOptions.defaults().withFields(data.fields()))
-                .samples());
+        return Mixture.of(data.parts(),
+                DatasetReader.read(data.inputs(), ReadOptions.defaults().withFields(data.fields())).samples());
     }
 
     /** How often each row comes in an epoch: those of the large file first. */

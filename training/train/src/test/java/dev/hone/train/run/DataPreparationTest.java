@@ -7,7 +7,7 @@ import module java.base;
 import dev.hone.model.StoredManifest;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.RowCache;
+import dev.hone.text.data.guess.RowCache;
 import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.train.data.RowsDigest;
 import dev.hone.train.data.SampleOrder;

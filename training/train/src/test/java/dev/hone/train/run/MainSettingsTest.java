@@ -25,7 +25,7 @@ class MainSettingsTest {
     void tellsWhatWasChosenAndWhatWasNot() {
         assertThat(lines("dpo", Map.of("beta", 0.2, "per_device_train_batch_size", 4), Optional.empty()))
                 .containsExactly("settings: rows per step 4, beta 0.2",
-                        "defaults: learning_rate 1e-6, num_train_epochs 3, max_length 1024, loss_type sigmoid");
+                        "defaults: learning_rate 1e-6, num_train_epochs 3, loss_type sigmoid");
         assertThat(lines("grpo", Map.of("max_steps", 9), Optional.empty())).last().asString()
                 .contains("max_completion_length 512").doesNotContain("num_train_epochs", "max_length");
     }

@@ -7,8 +7,8 @@ import module java.base;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.testkit.Shared;
 import dev.hone.text.Message;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
@@ -97,7 +97,8 @@ class TaskTest {
         assumeTrue(path.isPresent());
         JobSettings settings = Methods.settings("sft",
                 Map.of("model", "base", "data", List.of(path.get().toString()), "out", "run"));
-        Task task = task(Dataset.read(settings.data().inputs(), settings.data().readOptions()).samples(), Map.of());
+        Task task = task(DatasetReader.read(settings.data().inputs(), settings.data().readOptions()).samples(),
+                Map.of());
         assertThat(task.facts()).isEqualTo(facts);
         if (form != null) { assertThat(task.answers()).isEqualTo(form); }
     }

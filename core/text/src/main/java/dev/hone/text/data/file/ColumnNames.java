@@ -88,8 +88,6 @@ public final class ColumnNames {
                 && 2 * names.stream().filter(name -> STATEMENT.matcher(name).find()).count() > names.size();
     }
 
-    static boolean isTranslated(String cell) { return ENGLISH.containsKey(clean(cell)); }
-
     /** The names in the cells of a header; empty for a column without a name. */
     static List<String> ofHeader(List<String> cells, Origin origin) {
         List<String> names = cells.stream().map(ColumnNames::clean).toList();
@@ -107,13 +105,12 @@ public final class ColumnNames {
     static String note(Collection<String> names, Origin header, List<String> above) {
         if (names.stream().noneMatch(ColumnNames::isUsual)
                 && names.stream().anyMatch(name -> TEXT.matcher(name).find())) {
-            return "the header is read as " + CellReader.shortened(String.join(", ", names))
+            return "the header is read as " + Row.shortened(String.join(", ", names))
                     + "; if these are values, add a first " + header.unit() + " with names";
         }
         if (above.isEmpty()) { return ""; }
         return "the header is on " + header.unit() + " " + header.number() + ", the " + header.unit()
-                + "s above it are ignored: "
-                + CellReader.shortened(String.join(" ⏎ ", above));
+                + "s above it are ignored: " + Row.shortened(String.join(" ⏎ ", above));
     }
 
     /** A name in a header without the blanks around it. */

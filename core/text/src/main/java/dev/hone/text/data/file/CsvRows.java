@@ -1,149 +1,133 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+
 import dev.hone.text.DataException;
-import dev.hone.text.data.file.CellReader.Cells;
-import dev.hone.text.data.file.CellReader.Quotes;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads tables in text form: a header with the names of the columns, then the rows. {@link TableForm} detects separators
- * and quoting. Every cell is text; an empty cell is the empty text.
- */
+/** Reads a table in text form, with Commons CSV. Every cell is text; an empty cell is the empty text. */
 final class CsvRows extends RowReader {
-    /** Number of characters used to detect how the table is written. */
-    private static final int LOOK = 1 << 16;
-
-    /** Marks of databases for missing values, and of spreadsheets for failed formulas. In quotes they are text. */
+    /** Marks of databases for missing values, and of spreadsheets for failed formulas. */
     private static final Pattern NO_VALUE = Pattern
-            .compile("NULL|<NULL>|\\[NULL]|\\(null\\)|<NA>|#(N/A|NAME\\?|REF!|VALUE!|DIV/0!|NULL!|NUM!)");
-
+            .compile("<NULL>|\\[NULL]|\\(null\\)|<NA>|#(N/A|NAME\\?|REF!|VALUE!|DIV/0!|NULL!|NUM!)");
     /** The line below the header in Markdown and in printed query results. */
     private static final Pattern RULE = Pattern.compile("[|+:\\s-]*-{3}[|+:\\s-]*");
 
-    private final Lines lines;
-    private final char usual;
-    private TableForm form = new TableForm(',', 0, false);
-    /** Names of the columns; one without a name has its number. */
-    private final List<String> columns = new ArrayList<>();
-    private final Set<String> unnamed = new HashSet<>();
-    private CellReader cells = new CellReader(',', Quotes.DOUBLED, false);
-    private String notes = "";
-    private boolean quotedHeader;
-    private boolean quotesAreKnown;
-    private boolean backslashesAreKnown;
+    private final TextFile.Text text;
+    private final CSVParser parser;
+    private final Iterator<CSVRecord> records;
+    /** The names in the header; empty for a column without one. */
+    private final List<String> names;
+    /** The lines before the parser's first one. */
+    private final int above;
+    private final String note;
+
+    /** @param above the number of lines before the header, or before the first row of a table without one */
+    private CsvRows(Path file, CSVFormat format, TextFile.Text text, int above, List<String> names, String note) {
+        super(file, text);
+        this.text = text;
+        this.names = names;
+        this.above = above;
+        this.note = note;
+        try {
+            BufferedReader lines = new BufferedReader(text);
+            for (int i = 0; i < above; i++) { text.line(lines); }
+            this.parser = format.parse(lines);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+        this.records = parser.iterator();
+    }
 
     /** @param usual the separator that fits the ending of the file name */
-    CsvRows(Path file, Lines lines, char usual) {
-        super(file, lines);
-        this.lines = lines;
-        this.usual = usual;
+    static CsvRows open(TextFile text, String head, char usual) {
+        TableForm form = TableForm.of(head, usual);
+        List<List<String>> rows = form.fromHeader(head);
+        if (rows.isEmpty()) {
+            throw new DataException(text.file() + " is empty: expected a header line with the names of the columns");
+        }
+        int lines = form.linesAbove(head);
+        Origin origin = Origin.line(text.file(), lines + 1);
+        if (rows.size() > 1 && RULE.matcher(String.join("|", rows.get(1))).matches()) {
+            throw new DataException(origin + ": the header is followed by a separator line, as in a Markdown table;"
+                    + " expected a row; export the table as CSV");
+        }
+        List<String> names = new ArrayList<>(ColumnNames.ofHeader(rows.getFirst(), origin));
+        // R's write.table begins each row with its number, without a name in the header.
+        if (rows.size() > 1 && IntStream.range(1, Math.min(4, rows.size())).allMatch(
+                i -> rows.get(i).size() == names.size() + 1 && rows.get(i).getFirst().equals(String.valueOf(i))
+                        && !rows.get(i).getLast().isEmpty())) {
+            names.addFirst("");
+        }
+        String note = ColumnNames.note(names, origin, head.lines().limit(lines).map(String::strip)
+                .filter(line -> !line.matches("(?i)[,;|\\s]*|.*sep=.*")).toList());
+        boolean plain = note.isEmpty() && text.file().toString().toLowerCase(Locale.ROOT).contains(".txt");
+        int below = new TableForm(form.format(), form.above() + 1).linesAbove(head);
+        return new CsvRows(text.file(), form.quoting(text, below, names.size()), text.open(), below, names,
+                plain ? "its first line is read as a header" : note);
     }
 
-    /** Reads a table without a header. */
-    CsvRows(Path file, Lines lines, HeaderlessTable table) {
-        this(file, lines, table.form().separator());
-        form = table.form();
-        cells = new CellReader(form.separator(), Quotes.DOUBLED, form.spaced());
-        table.columns().forEach(name -> name(name, columns.size() + 1));
-        for (int i = 0; i < form.above(); i++) { lines.text(); }
+    /** Opens a table whose first row has cells for these names. */
+    static Optional<RowReader> withoutHeader(TextFile text, List<String> columns, Predicate<List<String>> isRow) {
+        String head = text.head();
+        return TableForm.withoutHeader(head, columns.size(), isRow).map(form -> {
+            int width = TableForm.withoutEmptyEnd(form.fromHeader(head).getFirst()).size();
+            List<String> names = new ArrayList<>(Collections.nCopies(width - columns.size(), ""));
+            names.addAll(columns);
+            int lines = form.linesAbove(head);
+            return new CsvRows(text.file(), form.quoting(text, lines, width), text.open(), lines, names, "");
+        });
     }
+
+    @Override String note() { return note; }
 
     @Override public Optional<Row> next() {
-        if (columns.isEmpty()) { readHeader(); }
-        for (String line = lines.text(); line != null; line = lines.text()) {
-            Origin origin = lines.here();
-            if (!quotesAreKnown) { judgeQuotes(line); }
-            Cells row = cells.read(line, lines::text);
-            if (!row.areEmpty() || !row.problem().isEmpty()) { return Optional.of(row(row, origin)); }
-        }
-        return Optional.empty();
-    }
-
-    @Override String note() {
-        if (columns.isEmpty()) { readHeader(); }
-        return Stream.of(notes, lines.encodingNote()).filter(note -> !note.isEmpty()).collect(Collectors.joining("; "));
-    }
-
-    private void readHeader() {
-        form = TableForm.of(lines.ahead(LOOK), usual);
-        List<String> above = IntStream.range(0, form.above()).mapToObj(i -> String.valueOf(lines.text()).strip())
-                .filter(line -> !line.replaceAll("[,;|\\s]", "").isEmpty()
-                        && !line.toLowerCase(Locale.ROOT).contains("sep="))
-                .toList();
-        String line = lines.text();
-        if (line == null) {
-            throw new DataException(file + " is empty: expected a header line with the names of the columns");
-        }
-        Origin origin = lines.here();
-        cells = new CellReader(form.separator(), Quotes.DOUBLED, form.spaced());
-        Cells header = cells.read(line, lines::text);
-        if (lines.ahead(1).stream().findFirst().filter(next -> RULE.matcher(next).matches()).isPresent()) {
-            throw new DataException(
-                    origin + ": the header is followed by a separator line, as in a Markdown table; expected a row;"
-                            + " export the table as CSV");
-        }
-        quotedHeader = !header.quoted().isEmpty();
-        if (numbersRows(header.texts().size())) { name("", 0); }
-        ColumnNames.ofHeader(header.texts(), origin).forEach(name -> name(name, columns.size() + 1));
-        notes = ColumnNames.note(columns, origin, above);
-        if (notes.isEmpty() && file.toString().toLowerCase(Locale.ROOT).contains(".txt")) {
-            notes = "its first line is read as a header";
+        while (true) {
+            Origin origin = Origin.line(file, above + parser.getCurrentLineNumber() + 1);
+            text.beginRow();
+            try {
+                if (!records.hasNext()) { return Optional.empty(); }
+            } catch (UncheckedIOException damaged) {
+                throw new DataException(origin + (String.valueOf(damaged.getMessage()).contains("EOF")
+                        ? ": a quoted cell starts here and is never closed; close the quote, and double"
+                        : ": text follows the closing quote of a cell; put the whole cell in quotes, and double")
+                        + " every quote inside a cell", damaged);
+            }
+            List<String> cells = Arrays.asList(records.next().values());
+            if (cells.stream().anyMatch(cell -> cell == null || !cell.isBlank())) {
+                return Optional.of(row(cells, origin));
+            }
         }
     }
 
-    private void name(String name, int number) {
-        columns.add(name.isEmpty() ? "column " + number : name);
-        if (name.isEmpty()) { unnamed.add(columns.getLast()); }
-    }
-
-    /** Whether each row begins with its number, without a name in the header, as R's write.table writes them. */
-    private boolean numbersRows(int width) {
-        List<List<String>> first = lines.ahead(LOOK).stream().limit(3)
-                .map(line -> cells.read(line, () -> null).texts()).toList();
-        return !first.isEmpty() && (first.size() > 1 || quotedHeader) && first.getFirst().size() == width + 1
-                && IntStream.range(0, first.size())
-                        .allMatch(i -> first.get(i).getFirst().equals(String.valueOf(i + 1)));
-    }
-
-    /** Detects the quoting at the first line with a quote, and before that once at a backslash. */
-    private void judgeQuotes(String line) {
-        boolean backslash = !backslashesAreKnown && line.indexOf('\\') >= 0;
-        if (!backslash && line.indexOf('"') < 0) { return; }
-        List<String> look = new ArrayList<>(List.of(line));
-        look.addAll(lines.ahead(LOOK));
-        boolean whole = look.stream().mapToInt(next -> next.length() + 1).sum() < LOOK;
-        QuoteDetector detector = new QuoteDetector(form, look, columns.size(), whole);
-        detector.detect(quotedHeader, lines.here()).ifPresent(quotes -> {
-            cells = new CellReader(form.separator(), quotes, form.spaced());
-            quotesAreKnown = true;
-        });
-        backslashesAreKnown |= backslash;
-    }
-
-    private Row row(Cells row, Origin origin) {
-        if (!row.problem().isEmpty()) {
-            Origin place = Origin.line(file, origin.number() + row.line());
-            if (row.isOpen()) { throw new DataException(place + ": " + row.problem()); }
-            throw new BadRowException(place, row.problem());
-        }
-        if (!row.fits(columns.size())) {
-            throw new BadRowException(origin, "found " + row.texts().size() + " cells, expected " + columns.size()
-                    + " (" + String.join(", ", columns) + "), in " + CellReader.shortened(row.texts().toString())
+    private Row row(List<String> cells, Origin origin) {
+        int none = cells.indexOf(null);
+        if (none >= 0) { throw placeholder(origin, none, "NULL", "put it in quotes"); }
+        if (!TableForm.fits(cells, names.size())) {
+            throw new BadRowException(origin, "found " + cells.size() + " cells, expected " + names.size() + " ("
+                    + String.join(", ", names) + "), in " + Row.shortened(cells.toString())
                     + "; a cell with the separator, a quote or a line break must be quoted");
         }
         ObjectNode fields = JsonText.MAPPER.createObjectNode();
-        for (int i = 0; i < columns.size(); i++) {
-            String column = columns.get(i);
-            String text = row.texts().get(i);
-            if (!row.quoted().get(i) && NO_VALUE.matcher(text).matches()) {
-                throw new BadRowException(origin, "column " + column + ": the cell is " + text + ", a common"
-                        + " placeholder for a missing value; leave the cell empty, or put it in quotes if this is its"
-                        + " text");
+        for (int i = 0; i < names.size(); i++) {
+            String cell = cells.get(i);
+            if (NO_VALUE.matcher(cell).matches()) { throw placeholder(origin, i, cell, "save the rows as JSON Lines"); }
+            if (!names.get(i).isEmpty() || !cell.isBlank()) { // \N is the empty cell of MySQL, PostgreSQL and Hive
+                fields.put(name(i), cell.equals("\\N") ? "" : cell.replace("\r\n", "\n").replace('\r', '\n'));
             }
-            boolean none = text.equals("\\N") && !row.quoted().get(i); // MySQL, PostgreSQL and Hive
-            if (!unnamed.contains(column) || !text.isBlank()) { fields.put(column, none ? "" : text); }
         }
         return new Row(fields, origin);
+    }
+
+    private String name(int column) {
+        return column < names.size() && !names.get(column).isEmpty() ? names.get(column) : "column " + (column + 1);
+    }
+
+    private BadRowException placeholder(Origin origin, int column, String cell, String remedy) {
+        return new BadRowException(origin, "column " + name(column) + ": the cell is " + cell + ", a common placeholder"
+                + " for a missing value; leave the cell empty, or " + remedy + " if this is its text");
     }
 }

@@ -5,8 +5,6 @@ import dev.hone.config.Described;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
 
 /** Finds the files of a dataset by name, folder or glob, and opens them. */
 public final class DataFiles {
@@ -62,7 +60,7 @@ public final class DataFiles {
     private static Optional<Charset> encoding(String input) {
         return withoutEncoding(input).equals(input)
                 ? Optional.empty()
-                : Optional.of(Encodings.named(Described.of(input).options().getOrDefault(ENCODING, ""), input));
+                : Optional.of(TextFile.charset(Described.of(input).options().getOrDefault(ENCODING, ""), input));
     }
 
     /** A file of an input, with the encoding that the input names. */
@@ -72,7 +70,7 @@ public final class DataFiles {
                 .orElse(file);
     }
 
-    /** The input for {@link #find} that names the encoding of a file, a folder or a glob. An empty one is detected. */
+    /** The input for {@link #find} that names the encoding of a file, a folder or a glob.  It can be empty. */
     public static String withEncoding(String input, String encoding) {
         return encoding.isEmpty() ? input : new Described(input, Map.of(ENCODING, encoding)).toString();
     }
@@ -218,21 +216,18 @@ public final class DataFiles {
     private static RowReader open(TextFile text, String kind, boolean ranked) {
         Path file = text.file();
         if (text.isParquet()) { return new ParquetRows(file); }
-        JsonForm form = JsonForm.of(text.head(), switch (kind) {
+        String head = text.head();
+        JsonForm form = JsonForm.of(head, switch (kind) {
             case "json" -> JsonForm.DOCUMENT;
             case "jsonl", "ndjson" -> JsonForm.LINES;
             default -> JsonForm.NONE;
         });
-        if (form == JsonForm.DOCUMENT) { return document(text); }
-        if (form == JsonForm.LINES) { return LineRows.objects(file, new Lines(file, text.open())); }
-        if (kind.equals("txt") && !TableForm.isTable(text.firstLines())) {
-            return LineRows.texts(file, new Lines(file, text.open()));
-        }
-        if (ranked && kind.equals("tsv") && !TableForm.hasHeader(text.firstLines())) {
-            return LineRows.rankings(file, new Lines(file, text.open()));
-        }
+        if (form == JsonForm.DOCUMENT) { return JsonLayout.open(text); }
+        if (form == JsonForm.LINES) { return LineRows.objects(text); }
+        if (kind.equals("txt") && !TableForm.isTable(head)) { return LineRows.texts(text); }
+        if (ranked && kind.equals("tsv") && !TableForm.hasHeader(head)) { return LineRows.rankings(text); }
         // A table in a text file is separated by tabs if it comes from a spreadsheet.
-        return new CsvRows(file, new Lines(file, text.open()), kind.equals("csv") ? ',' : '\t');
+        return CsvRows.open(text, head, kind.equals("csv") ? ',' : '\t');
     }
 
     /** What to add to the message that some inputs have no rows; usually an empty text. */
@@ -251,14 +246,7 @@ public final class DataFiles {
         if (Workbook.isNamed(file)) {
             throw new DataException(file + " is a workbook, expected a running text: remove stream=true");
         }
-        try (InputStream in = textFile(file).open()) {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
-        } catch (CharacterCodingException other) {
-            throw new DataException(file + " is not UTF-8 text: name its encoding as in (stream=true, encoding=gbk), or"
-                    + " remove the other bytes with iconv -c -f UTF-8 -t UTF-8", other);
-        } catch (IOException e) {
-            throw RowReader.unreadable(file, e);
-        }
+        return textFile(file).read(Reader::readAllAsString);
     }
 
     /** Whether the name of a file is that of a table, whose cells are all text. */
@@ -280,21 +268,6 @@ public final class DataFiles {
             Predicate<List<String>> isRow) {
         if (!isTable(file) || Workbook.isNamed(file)) { return Optional.empty(); }
         TextFile text = textFile(file);
-        if (text.isParquet()) { return Optional.empty(); }
-        return HeaderlessTable.of(text.firstLines(), columns, isRow)
-                .map(table -> new CsvRows(text.file(), new Lines(text.file(), text.open()), table));
-    }
-
-    private static RowReader document(TextFile text) {
-        Path file = text.file();
-        JsonLayout layout;
-        try (JsonParser parser = text.json()) {
-            layout = JsonLayout.of(parser);
-        } catch (JacksonException e) {
-            layout = JsonLayout.rows(); // JsonRows reports the error with its line
-        }
-        return layout.kind() == JsonLayout.Kind.COLUMNS
-                ? JsonColumns.open(file, text::json)
-                : new JsonRows(file, text.json(), layout);
+        return text.isParquet() ? Optional.empty() : CsvRows.withoutHeader(text, columns, isRow);
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
@@ -14,52 +15,35 @@ enum JsonForm {
     /** One value over any number of lines, or several one after the other. */
     DOCUMENT;
 
-    /** The JSON values in a text. */
-    private enum Found {
-        ONE, SEVERAL, BEGINNING, DAMAGE
-    }
-
     /**
      * Detects the form from the beginning of a file.
      *
-     * @param head the first characters
      * @param usual the form that fits the ending of the file name
      */
     static JsonForm of(String head, JsonForm usual) {
-        List<String> lines = head.lines().map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("//")).limit(2).toList();
-        String first = lines.isEmpty() ? "" : lines.getFirst().replaceFirst(",$", "");
-        if (!first.startsWith("{") && !first.startsWith("[")
-                || usual == NONE && !isOfObjects(head.replaceFirst("^(\\s*//.*\\R)+", ""))) {
-            return usual;
+        String text = head.replaceFirst("^(\\s*//.*\\R)*+\\s*", "");
+        boolean objects = text.matches("(?s)(\\[\\s*)?\\{.*");
+        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("//"))
+                .limit(2).toList();
+        if (!objects && (usual == NONE || !text.startsWith("["))) { return usual; }
+        String first = lines.getFirst().replaceFirst(",$", "");
+        if (TryParse.json(JsonText.MAPPER, first).isPresent()) {
+            return lines.size() == 1
+                    ? objects ? DOCUMENT : usual
+                    : lines.getLast().charAt(0) == first.charAt(0) ? LINES : usual;
         }
-        boolean list = first.startsWith("[");
-        return switch (found(first)) {
-            case ONE -> lines.size() > 1
-                    ? lines.getLast().startsWith(first.substring(0, 1)) ? LINES : usual
-                    : list && !isOfObjects(first) ? usual : DOCUMENT;
-            case SEVERAL -> DOCUMENT;
-            case BEGINNING -> lines.size() == 1
-                    ? usual == NONE ? LINES : usual // a first line longer than the head
-                    : list || found(head) != Found.DAMAGE ? DOCUMENT : usual; // else a damaged row
-            case DAMAGE -> usual;
-        };
+        if (lines.size() == 1 && head.length() == TextFile.HEAD) { return usual == NONE ? LINES : usual; } // a very long line
+        return isUndamaged(first) && (text.startsWith("[") || isUndamaged(text)) ? DOCUMENT : usual;
     }
 
-    /** Whether the first value is an object, or a list that begins with one. */
-    private static boolean isOfObjects(String text) {
-        return text.strip().matches("(?s)(\\[\\s*)?\\{.*");
-    }
-
-    private static Found found(String text) {
+    /** Whether the first value and the beginning of the next one are valid. The text may end inside them. */
+    private static boolean isUndamaged(String text) {
         try (JsonParser parser = JsonText.MAPPER.createParser(text)) {
             parser.nextToken();
-            parser.skipChildren();
-            return parser.nextToken() == null ? Found.ONE : Found.SEVERAL;
-        } catch (UnexpectedEndOfInputException e) {
-            return Found.BEGINNING;
+            parser.skipChildren().nextToken();
+            return true;
         } catch (JacksonException e) {
-            return Found.DAMAGE;
+            return e instanceof UnexpectedEndOfInputException;
         }
     }
 }

@@ -1,143 +1,130 @@
 package dev.hone.text.data.file;
 
-import static tools.jackson.core.JsonToken.END_ARRAY;
-import static tools.jackson.core.JsonToken.END_OBJECT;
-import static tools.jackson.core.JsonToken.PROPERTY_NAME;
-import static tools.jackson.core.JsonToken.START_ARRAY;
-import static tools.jackson.core.JsonToken.START_OBJECT;
-
 import module java.base;
+import dev.hone.text.DataException;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
-/**
- * The place of the rows in a JSON document.
- *
- * @param field the field of an object that holds the rows
- * @param columns the names of the columns, if rows are lists of values
- */
-record JsonLayout(Kind kind, String field, List<String> columns) {
-    /** The kinds of documents. */
-    enum Kind {
-        /** A list of rows, or rows one after the other. */
-        ROWS,
-        /** A list in a field of an object: LMFlow, exports of databases, pandas with {@code table}. */
-        IN_FIELD,
-        /** A list of objects about a database, one of which has the rows in a field: phpMyAdmin. */
-        IN_EXPORT,
-        /** The same with the columns apart: pandas with {@code split}. */
-        SPLIT,
-        /** An object of rows, each under its number or name: pandas with {@code index}. */
-        KEYED,
-        /** An object of columns, each an object or a list of values: pandas, {@code Dataset.to_dict}, R. */
-        COLUMNS
-    }
-
+/** Finds the rows in a JSON document: in a list, one after the other, or in an object of rows or of columns. */
+final class JsonLayout {
     private static final Set<String> FIELDS = Set.of("instances", "data", "rows", "records", "examples", "items",
             "samples");
     private static final Set<String> TURN = Set.of("role", "from", "content", "value");
+    private static final int MOST_FIELDS = 1000;
 
-    static JsonLayout rows() { return of(Kind.ROWS); }
+    /**
+     * A field of the outer object.
+     *
+     * @param key the first name inside an object
+     * @param first the first element of a list; the whole list for the names of columns
+     * @param size of a list; otherwise 0
+     */
+    private record Field(String name, Origin origin, String key, JsonNode first, int size) {
+        boolean holdsRows() {
+            return first.isObject() && TURN.stream().noneMatch(first::has) && !ColumnNames.isUsual(name)
+                    && (FIELDS.contains(name) || first.propertyNames().stream().anyMatch(ColumnNames::isUsual));
+        }
 
-    private static JsonLayout of(Kind kind) { return new JsonLayout(kind, "", List.of()); }
-
-    /** Detects the layout from the first fields of a document. */
-    static JsonLayout of(JsonParser in) {
-        JsonToken first = in.nextToken();
-        if (first == START_OBJECT) { return new Finder(in).find(); }
-        if (first != START_ARRAY || in.nextToken() != START_OBJECT) { return rows(); }
-        JsonNode about = in.readValueAsTree();
-        return about.path("comment").asString("").contains("phpMyAdmin")
-                ? new JsonLayout(Kind.IN_EXPORT, "data", List.of())
-                : rows();
+        /** The lists of a single row, such as its answers or turns, are no columns. */
+        boolean mayBeColumn() {
+            return size > 0 && !first.isObject() && (first.isArray() || !ColumnNames.isList(name));
+        }
     }
 
-    /** Whether a field holds the rows, judged by the fields before it and its first element. */
-    static boolean holdsRows(String field, Set<String> before, JsonNode element) {
-        return element.isObject() && TURN.stream().noneMatch(element::has) && !ColumnNames.isUsual(field)
-                && before.stream().noneMatch(ColumnNames::isUsual)
-                && (FIELDS.contains(field) || element.propertyNames().stream().anyMatch(ColumnNames::isUsual));
+    private JsonLayout() {}
+
+    static RowReader open(TextFile text) {
+        JsonParser in = text.json();
+        try (in) {
+            if (in.nextToken() == JsonToken.START_ARRAY) {
+                return JsonRows.in(text, table(text.file(), in), List.of());
+            }
+            List<Field> fields = new ArrayList<>();
+            while (fields.size() < MOST_FIELDS && in.nextToken() == JsonToken.PROPERTY_NAME) {
+                fields.add(field(text.file(), in));
+            }
+            boolean alone = fields.size() == MOST_FIELDS || !fields.isEmpty() && in.nextToken() == null;
+            return alone ? ofObject(text, fields) : JsonRows.consecutive(text);
+        } catch (JacksonException e) {
+            throw JsonRows.damaged(text.file(), in, e);
+        }
     }
 
-    /** Reads an object until its layout is clear. */
-    private static final class Finder {
-        private final JsonParser in;
-        private final Set<String> names = new LinkedHashSet<>();
-        private final Set<Integer> lengths = new HashSet<>();
-        private List<String> columns = List.of();
-        /** The first name in the first object. */
-        private String key = "";
-        /** A field that may hold the rows, unless the object itself is a row. */
-        private String rows = "";
-
-        Finder(JsonParser in) { this.in = in; }
-
-        JsonLayout find() {
-            while (in.nextToken() == PROPERTY_NAME) {
-                String name = in.currentName();
-                JsonToken value = in.nextToken();
-                Optional<JsonLayout> found = value == START_OBJECT
-                        ? object(name)
-                        : value == START_ARRAY ? list(name) : Optional.empty();
-                if (found.isPresent()) { return found.get(); }
-                if (value != START_ARRAY) { lengths.add(-1); }
-                names.add(name);
-            }
-            if (!rows.isEmpty() && names.stream().noneMatch(ColumnNames::isUsual)) {
-                return new JsonLayout(Kind.IN_FIELD, rows, List.of());
-            }
-            boolean alike = lengths.size() == 1 && !lengths.contains(-1) && !lengths.contains(0);
-            boolean numbered = names.size() == 1 && isNumber(key);
-            return of((alike || numbered) && in.nextToken() == null ? Kind.COLUMNS : Kind.ROWS);
+    /** The path to the rows of a list. phpMyAdmin has them in one of several objects about a database. */
+    private static List<Integer> table(Path file, JsonParser in) {
+        List<Integer> path = List.of();
+        if (in.nextToken() != JsonToken.START_OBJECT
+                || !in.<JsonNode>readValueAsTree().path("comment").asString("").contains("phpMyAdmin")) {
+            return path;
         }
-
-        /** An object may be a row under its number, or a column with the numbers of the rows. */
-        private Optional<JsonLayout> object(String name) {
-            String first = in.nextToken() == PROPERTY_NAME ? in.currentName() : "";
-            if (names.isEmpty() && isNumber(name)) { return Optional.of(of(Kind.KEYED)); }
-            if (names.size() == 1 && first.equals(key) && !TURN.contains(first)
-                    && (isNumber(first) || ColumnNames.isUsual(first) != ColumnNames.isUsual(name))) {
-                return Optional.of(of(ColumnNames.isUsual(first) ? Kind.KEYED : Kind.COLUMNS));
-            }
-            key = names.isEmpty() ? first : key;
-            skipObject();
-            return Optional.empty();
-        }
-
-        private Optional<JsonLayout> list(String name) {
-            if (in.nextToken() == END_ARRAY) {
-                lengths.add(0);
-                return Optional.empty();
-            }
-            JsonNode element = in.readValueAsTree();
-            if (element.isArray() && name.equals("data") && !columns.isEmpty()) {
-                return Optional.of(new JsonLayout(Kind.SPLIT, name, columns));
-            }
-            if (holdsRows(name, names, element)) {
-                if (FIELDS.contains(name)) { return Optional.of(new JsonLayout(Kind.IN_FIELD, name, List.of())); }
-                rows = rows.isEmpty() ? name : rows;
-            }
-            List<String> texts = new ArrayList<>(List.of(element.asString("")));
-            int length = 1;
-            while (in.nextToken() != END_ARRAY) {
-                if (name.equals("columns")) { texts.add(in.getString()); }
-                in.skipChildren();
-                length++;
-            }
-            if (name.equals("columns")) { columns = texts; }
-            lengths.add(ColumnNames.isList(name) && !element.isArray() || element.isObject() ? -1 : length);
-            return Optional.empty();
-        }
-
-        /** Skips the rest of an object after its first name. */
-        private void skipObject() {
-            while (in.currentToken() != END_OBJECT) {
-                in.nextToken();
-                in.skipChildren();
-                in.nextToken();
+        for (int element = 1; in.nextToken() == JsonToken.START_OBJECT; element++) {
+            for (int place = 0; in.nextToken() == JsonToken.PROPERTY_NAME; place++) {
+                Field field = field(file, in);
+                if (field.name.equals("data") && !path.isEmpty()) {
+                    throw new DataException(
+                            field.origin + ": found a second table, expected one; export each table to its own file");
+                }
+                if (field.name.equals("data")) { path = List.of(element, place); }
             }
         }
+        return path;
+    }
+
+    private static Field field(Path file, JsonParser in) {
+        String name = in.currentName();
+        Origin origin = JsonRows.here(file, in);
+        JsonToken value = in.nextToken();
+        if (name.equals("columns") && value == JsonToken.START_ARRAY) {
+            return new Field(name, origin, "", in.readValueAsTree(), 0);
+        }
+        String key = "";
+        JsonNode first = MissingNode.getInstance();
+        int size = 0;
+        for (; value.isStructStart() && !in.nextValue().isStructEnd(); in.skipChildren()) {
+            if (value == JsonToken.START_OBJECT) {
+                key = key.isEmpty() ? in.currentName() : key;
+            } else if (size++ == 0) { first = in.readValueAsTree(); }
+        }
+        return new Field(name, origin, key, first, size);
+    }
+
+    private static RowReader ofObject(TextFile text, List<Field> fields) {
+        List<String> names = fields.stream().map(Field::name).toList();
+        int columns = names.indexOf("columns");
+        int data = names.indexOf("data");
+        if (columns >= 0 && data >= 0 && fields.get(data).first.isArray()) { // pandas with orient="split"
+            return JsonRows.in(text, List.of(data),
+                    fields.get(columns).first.valueStream().map(name -> name.asString("")).toList());
+        }
+        List<Field> lists = fields.stream().takeWhile(field -> !ColumnNames.isUsual(field.name))
+                .filter(Field::holdsRows).toList();
+        Optional<Field> usual = fields.stream().filter(field -> ColumnNames.isUsual(field.name)).findFirst();
+        if (usual.isPresent() && !lists.isEmpty() && FIELDS.contains(lists.getFirst().name)) {
+            throw new DataException(
+                    usual.get().origin + ": found the field " + usual.get().name + " next to " + lists.getFirst().name
+                            + ", which seems to be a list of rows; write each row as an object on its own line");
+        }
+        if (usual.isEmpty() && lists.size() > 1) {
+            throw new DataException(lists.get(1).origin + ": found rows in the field " + lists.get(1).name + " and in "
+                    + lists.getFirst().name + ", expected one list of rows in a file; save each list in its own file");
+        }
+        if (usual.isEmpty() && !lists.isEmpty()) {
+            return JsonRows.in(text, List.of(fields.indexOf(lists.getFirst())), List.of());
+        }
+        Field one = fields.getFirst();
+        boolean alike = fields.size() > 1 && !one.key.isEmpty() && one.key.equals(fields.get(1).key)
+                && !TURN.contains(one.key);
+        if (isNumber(one.name) && !one.key.isEmpty() || alike && ColumnNames.isUsual(one.key) && usual.isEmpty()) {
+            return JsonRows.in(text, List.of(), List.of());
+        }
+        return isNumber(one.key) && (alike || fields.size() == 1)
+                || alike && usual.isPresent() && !ColumnNames.isUsual(one.key)
+                || fields.stream().allMatch(field -> field.mayBeColumn() && field.size == one.size)
+                        ? JsonRows.ofColumns(text, names)
+                        : JsonRows.consecutive(text);
     }
 
     private static boolean isNumber(String name) { return name.matches("-?\\d+"); }

@@ -1,154 +1,116 @@
 package dev.hone.text.data.file;
 
-import static tools.jackson.core.JsonToken.END_ARRAY;
-import static tools.jackson.core.JsonToken.END_OBJECT;
-import static tools.jackson.core.JsonToken.PROPERTY_NAME;
-import static tools.jackson.core.JsonToken.START_ARRAY;
-import static tools.jackson.core.JsonToken.START_OBJECT;
-
 import module java.base;
 import dev.hone.text.DataException;
-import dev.hone.text.data.file.JsonLayout.Kind;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * A JSON document read as a stream: a list of rows, objects one after the other, or an object around the rows
- * ({@link JsonLayout}).
- */
+/** Streams the rows of a JSON document from one parser, or from a parser for each column. */
 final class JsonRows extends RowReader {
-    private final JsonParser parser;
-    private final JsonLayout layout;
-    private final Set<String> before = new HashSet<>();
-    private boolean started;
-    /** The token at the end of the rows, if they are in a list or object. */
-    private Optional<JsonToken> end = Optional.empty();
+    private static final String AS_LINES = "; write the rows one by one (pandas: orient=\"records\", lines=True)";
 
-    JsonRows(Path file, JsonParser parser, JsonLayout layout) {
-        super(file, parser);
-        this.parser = parser;
-        this.layout = layout;
+    private final List<JsonParser> parsers;
+    /** The names of the values, if they come from lists or columns. */
+    private final List<String> names;
+    private final boolean columns;
+    private long number;
+
+    private JsonRows(Path file, List<JsonParser> parsers, List<String> names, boolean columns) {
+        super(file, () -> parsers.forEach(JsonParser::close));
+        this.parsers = parsers;
+        this.names = names;
+        this.columns = columns;
+    }
+
+    static JsonRows consecutive(TextFile text) {
+        return new JsonRows(text.file(), List.of(text.json()), List.of(), false);
+    }
+
+    /** @param path to the list or object with the rows, as positions among the values of each level */
+    static JsonRows in(TextFile text, List<Integer> path, List<String> names) {
+        return new JsonRows(text.file(), List.of(at(text, path)), names, false);
+    }
+
+    static JsonRows ofColumns(TextFile text, List<String> names) {
+        return new JsonRows(text.file(), IntStream.range(0, names.size()).mapToObj(i -> at(text, List.of(i))).toList(),
+                names, true);
+    }
+
+    private static JsonParser at(TextFile text, List<Integer> path) {
+        JsonParser in = text.json();
+        in.nextToken();
+        for (int position : path) {
+            for (int i = 0; in.nextValue() != null && i < position; i++) { in.skipChildren(); }
+        }
+        return in;
     }
 
     @Override public Optional<Row> next() {
+        JsonParser in = parsers.getFirst();
+        if (in.isClosed()) { return Optional.empty(); }
+        if (columns) { return fromColumns(); }
         try {
-            JsonToken token = started ? parser.nextToken() : first();
-            started = true;
-            if (end.isPresent() && token == end.get()) {
-                end();
+            JsonToken token = in.nextValue();
+            if (token == null || token.isStructEnd()) {
+                if (in.streamReadContext().inRoot() && in.nextToken() != null) {
+                    throw new DataException(here(file, in)
+                            + ": found more data after the end of the list, expected one list in the file");
+                }
+                in.close();
                 return Optional.empty();
             }
-            if (token == null) { return Optional.empty(); }
-            return Optional.of(end.isPresent() ? element(token) : object(token));
+            Origin origin = here(file, in);
+            JsonNode value = in.readValueAsTree();
+            if (names.isEmpty()) { // the hub's viewer puts each row beside its number
+                return Optional.of(Row
+                        .of(value.path("row_idx").isNumber() && value.has("row") ? value.path("row") : value, origin));
+            }
+            if (value.size() != names.size()) {
+                throw new BadRowException(origin,
+                        "found " + Row.describe(value) + ", expected a value for each of " + String.join(", ", names));
+            }
+            return Optional.of(named(value::path, origin));
         } catch (JacksonException e) {
-            throw damaged(file, parser, e);
+            throw damaged(file, in, e);
         }
+    }
+
+    /** {@link JsonLayout} has checked the syntax of the columns. */
+    private Optional<Row> fromColumns() {
+        Origin origin = Origin.row(file, ++number);
+        Set<String> keys = new LinkedHashSet<>();
+        for (JsonParser in : parsers) {
+            if (number == 1 && !in.currentToken().isStructStart()) {
+                throw new DataException(here(file, in) + ": found one value in the field " + in.currentName()
+                        + ", expected a whole column" + AS_LINES);
+            }
+            JsonToken token = in.nextValue();
+            keys.add(token == null || token.isStructEnd()
+                    ? "the end"
+                    : Objects.requireNonNullElse(in.currentName(), "row " + number));
+        }
+        if (keys.size() > 1) {
+            throw new DataException(origin + ": the columns " + String.join(", ", names) + " have different row keys"
+                    + " here (" + String.join(", ", keys) + "), expected the same keys in every column" + AS_LINES);
+        }
+        if (!keys.contains("the end")) { return Optional.of(named(i -> parsers.get(i).readValueAsTree(), origin)); }
+        parsers.forEach(JsonParser::close);
+        return Optional.empty();
+    }
+
+    private Row named(IntFunction<JsonNode> values, Origin origin) {
+        ObjectNode fields = JsonText.MAPPER.createObjectNode();
+        for (int i = 0; i < names.size(); i++) { fields.set(names.get(i), values.apply(i)); }
+        return new Row(fields, origin);
     }
 
     static DataException damaged(Path file, JsonParser parser, JacksonException e) {
         return new DataException(here(file, parser) + ": " + JsonText.problem(e)
                 + ", expected a list of objects; a damaged list cannot be read further, correct it or convert it to .jsonl",
                 e);
-    }
-
-    private JsonToken first() {
-        JsonToken token = parser.nextToken();
-        if (layout.kind() == Kind.IN_EXPORT) {
-            end = Optional.of(END_ARRAY);
-            if (nextField()) { parser.nextToken(); }
-        } else if (token == START_ARRAY) {
-            end = Optional.of(END_ARRAY);
-        } else if (layout.kind() == Kind.KEYED) {
-            end = Optional.of(END_OBJECT);
-        } else if (layout.kind() != Kind.ROWS) {
-            end = Optional.of(END_ARRAY);
-            while (parser.nextToken() == PROPERTY_NAME && !parser.currentName().equals(layout.field())) {
-                before.add(parser.currentName());
-                parser.nextToken();
-                parser.skipChildren();
-            }
-            parser.nextToken();
-        }
-        return end.isPresent() ? parser.nextToken() : token;
-    }
-
-    /** Goes to the next field with rows, at any depth. */
-    private boolean nextField() {
-        JsonToken token = parser.nextToken();
-        while (token != null && !(token == PROPERTY_NAME && parser.currentName().equals(layout.field()))) {
-            token = parser.nextToken();
-        }
-        return token != null;
-    }
-
-    private Row element(JsonToken token) {
-        Origin origin = here(file, parser);
-        if (token == PROPERTY_NAME) { parser.nextToken(); }
-        JsonNode value = parser.readValueAsTree();
-        if (layout.kind() != Kind.SPLIT) {
-            boolean numbered = value.path("row_idx").isNumber() && value.path("row").isObject(); // the hub's viewer
-            return Row.of(numbered ? value.path("row") : value, origin);
-        }
-        List<String> columns = layout.columns();
-        if (value.size() != columns.size()) {
-            throw new BadRowException(origin, "found " + Row.describe(value) + ", expected a value for each of "
-                    + String.join(", ", columns));
-        }
-        ObjectNode fields = JsonText.MAPPER.createObjectNode();
-        for (int i = 0; i < columns.size(); i++) { fields.set(columns.get(i), value.path(i)); }
-        return new Row(fields, origin);
-    }
-
-    private Row object(JsonToken token) {
-        Origin origin = here(file, parser);
-        if (token != START_OBJECT) {
-            throw new DataException(origin + ": found " + Row.describe(parser.readValueAsTree())
-                    + ", expected a list of objects, or objects one after the other");
-        }
-        ObjectNode fields = JsonText.MAPPER.createObjectNode();
-        while (parser.nextToken() != END_OBJECT) {
-            String name = parser.currentName();
-            parser.nextToken();
-            if (fields.replace(name, parser.readValueAsTree()) != null) {
-                throw new DataException(origin + ": field " + name + " occurs twice in one object; keep one of them");
-            }
-        }
-        return Row.of(fields, origin);
-    }
-
-    /** Checks that no other rows follow the end of the rows. */
-    private void end() {
-        end = Optional.empty();
-        if (layout.kind() == Kind.IN_EXPORT && nextField()) {
-            throw new DataException(here(file, parser) + ": found a second table, expected one; export each table to"
-                    + " its own file");
-        }
-        if (layout.kind() == Kind.IN_FIELD || layout.kind() == Kind.SPLIT) {
-            while (parser.nextToken() == PROPERTY_NAME) {
-                String name = parser.currentName();
-                if (ColumnNames.isUsual(name)) {
-                    throw new DataException(here(file, parser) + ": found the field " + name + " next to "
-                            + layout.field()
-                            + ", which was read as a list of rows; write each row as an object on its own line");
-                }
-                if (parser.nextToken() == START_ARRAY && parser.nextToken() != END_ARRAY) {
-                    if (JsonLayout.holdsRows(name, before, parser.readValueAsTree())) {
-                        throw new DataException(here(file, parser) + ": found rows in the field " + name + " and in "
-                                + layout.field() + ", expected one list of rows in a file; save each list in its own"
-                                + " file");
-                    }
-                    while (parser.nextToken() != END_ARRAY) { parser.skipChildren(); }
-                }
-                parser.skipChildren();
-            }
-        }
-        if (parser.nextToken() != null) {
-            throw new DataException(
-                    here(file, parser) + ": found more data after the end of the list, expected one list in the file");
-        }
     }
 
     static Origin here(Path file, JsonParser parser) {

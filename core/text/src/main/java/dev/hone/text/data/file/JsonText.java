@@ -28,11 +28,8 @@ public final class JsonText {
                 ? ""
                 : " at column " + e.getLocation().getColumnNr();
         String message = String.valueOf(e.getOriginalMessage())
-                .replaceAll("\\s*\\(start marker at .*\\)|\\s+at \\[Source.*]", "");
-        return "not valid JSON" + column + " (" + message + ")"
-                + (message.contains("UTF-8")
-                        ? ": the file is not UTF-8 text; save it as UTF-8, or name its encoding as in \"rows.jsonl(encoding=gbk)\""
-                        : "");
+                .replaceAll("\\s*\\(start marker at .*\\)|\\s+at \\[Source.*]| for `ObjectNode`.*", "");
+        return "not valid JSON" + column + " (" + message + ")";
     }
 
     /** The list or object in a text, in the syntax of JSON or Python; empty for other texts. */

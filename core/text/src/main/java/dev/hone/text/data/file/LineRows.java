@@ -1,83 +1,64 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import org.jspecify.annotations.Nullable;
+
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads files with a row on each line. Empty lines are ignored. */
-abstract class LineRows extends RowReader {
-    final Lines lines;
+final class LineRows extends RowReader {
+    private final TextFile.Text text;
+    private final LineNumberReader lines;
+    private final BiFunction<String, Origin, Optional<Row>> reader;
 
-    private LineRows(Path file, Lines lines) {
-        super(file, lines);
-        this.lines = lines;
+    private LineRows(Path file, TextFile.Text text, BiFunction<String, Origin, Optional<Row>> reader) {
+        super(file, text);
+        this.text = text;
+        this.lines = new LineNumberReader(text, 1 << 16);
+        this.reader = reader;
     }
 
     /** Each line is a JSON object. */
-    static LineRows objects(Path file, Lines lines) {
-        return new LineRows(file, lines) {
-            @Override
-            @Nullable
-            String line() {
-                String line = lines.bytes();
-                while (line != null && line.stripLeading().startsWith("//")) { line = lines.bytes(); }
-                return line;
-            }
+    static LineRows objects(TextFile source) {
+        return new LineRows(source.file(), source.open(), LineRows::object);
+    }
 
-            @Override Row read(String line) {
-                String value = line.endsWith(",") ? line.substring(0, line.length() - 1) : line; // of a list without [ ]
-                try {
-                    return Row.of(JsonText.MAPPER.readTree(value.getBytes(StandardCharsets.ISO_8859_1)), lines.here());
-                } catch (JacksonException e) {
-                    Optional<JsonNode> printed = value.startsWith("{'")
-                            ? PythonText.read(lines.decoded(value))
-                            : Optional.empty();
-                    if (printed.isPresent()) { return Row.of(printed.get(), lines.here()); }
-                    throw new BadRowException(lines.here(),
-                            JsonText.problem(e) + ", expected one whole JSON object on the line");
-                }
-            }
-        };
+    private static Optional<Row> object(String line, Origin origin) {
+        if (line.stripLeading().startsWith("//")) { return Optional.empty(); }
+        String value = line.endsWith(",") ? line.substring(0, line.length() - 1) : line; // of a list without [ ]
+        try {
+            return Optional.of(Row.of(JsonText.MAPPER.readTree(value), origin));
+        } catch (JacksonException e) {
+            return Optional.of(Row.of(Optional.of(value).filter(_ -> value.startsWith("{'")).flatMap(PythonText::read)
+                    .orElseThrow(() -> new BadRowException(origin,
+                            JsonText.problem(e) + ", expected one whole JSON object on the line")),
+                    origin));
+        }
     }
 
     /** Each line is a text. */
-    static LineRows texts(Path file, Lines lines) {
-        return new LineRows(file, lines) {
-            @Override String note() { return lines.encodingNote(); }
-
-            @Override Row read(String line) { return row(fields -> fields.put("text", line)); }
-        };
-    }
+    static LineRows texts(TextFile source) { return of(source, (line, fields) -> fields.put("text", line)); }
 
     /** Each line is a ranking: texts with tabs between them, best first. */
-    static LineRows rankings(Path file, Lines lines) {
-        return new LineRows(file, lines) {
-            @Override Row read(String line) {
-                return row(fields -> {
-                    ArrayNode answers = fields.putArray("answers");
-                    List.of(line.split("\t", -1)).forEach(answers::add);
-                });
-            }
-        };
+    static LineRows rankings(TextFile source) {
+        return of(source, (line, fields) -> List.of(line.split("\t", -1)).forEach(fields.putArray("answers")::add));
     }
 
-    final Row row(Consumer<ObjectNode> content) {
-        Row row = new Row(JsonText.MAPPER.createObjectNode(), lines.here());
-        content.accept(row.fields());
-        return row;
+    private static LineRows of(TextFile source, BiConsumer<String, ObjectNode> content) {
+        return new LineRows(source.file(), source.open(), (line, origin) -> {
+            Row row = new Row(JsonText.MAPPER.createObjectNode(), origin);
+            content.accept(line, row.fields());
+            return Optional.of(row);
+        });
     }
 
-    abstract Row read(String line);
-
-    @Nullable
-    String line() { return lines.text(); }
-
-    @Override public final Optional<Row> next() {
-        String line = line();
-        while (line != null && line.isBlank()) { line = line(); }
-        return line == null ? Optional.empty() : Optional.of(read(line));
+    @Override public Optional<Row> next() {
+        for (String line = text.line(lines); line != null; line = text.line(lines)) {
+            Optional<Row> row = line.isBlank()
+                    ? Optional.empty()
+                    : reader.apply(line, Origin.line(file, lines.getLineNumber()));
+            if (row.isPresent()) { return row; }
+        }
+        return Optional.empty();
     }
 }

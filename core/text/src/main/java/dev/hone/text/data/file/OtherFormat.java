@@ -17,25 +17,23 @@ enum OtherFormat {
             "\u0080[\2-\5][c}(\\].\u0095]|\u0093NUMPY",
             "write its rows as JSON Lines in Python: json.dumps(row) for each, or DataFrame.to_json(\"rows.jsonl\","
                     + " orient=\"records\", lines=True)"),
-    /** Databases. */
     DATABASE("sqlite|sqlite3|db|duckdb|mdb|accdb|sql", "a database", "SQLite format 3|.{8}DUCK",
             "export the table with the rows: sqlite3 -json FILE \"SELECT * FROM rows\" > rows.json, or COPY rows TO"
                     + " 'rows.parquet' in DuckDB"),
-    /** Texts with a layout. */
     DOCUMENT("docx?|odt|rtf|pdf|epub|html?", "a document", "%PDF|\\{\\\\rtf|(?i:<!doctype html|<html)",
             "save its text as .txt, one text per line"),
-    /** Archives. */
     ARCHIVE("zip|tar|tgz|7z|rar|bz2|xz|lz4|br", "an archive",
             "PK\3\4|BZh[1-9]1AY|\u00fd7zXZ|7z\u00bc\u00af|Rar!|\4\"M\u0018",
             "unpack it and name the files in it; .gz and .zst are read as they are"),
     /** Old Excel files and others of that time. */
     OFFICE("ppt|pptx|msg", "an office document", "\u00d0\u00cf\u0011\u00e0",
             "save the rows as CSV (in Excel: Save As, \"CSV UTF-8\")"),
-    /** Tables of other systems. */
     TABLE("avro|orc|h5|hdf5|rds|rdata|rda|sav|dta|sas7bdat|tfrecord|lance|msgpack",
             "a table in another program's format", "Obj\1|ORC|\u0089HDF|RDX[23]|RDA[23]",
             "convert it to Parquet, CSV or JSON Lines with the program that wrote it"),
-    /** Settings and markup. */
+    /** Its zero bytes are valid UTF-8. */
+    WIDE("utf16", "UTF-16 text without a byte-order mark", "([^\\x00]\\x00){2}|(\\x00[^\\x00]){2}",
+            "add (encoding=utf-16le) or (encoding=utf-16be) to its name, or save it as UTF-8"),
     MARKUP("xml|ya?ml|toml", "markup", "<\\?xml", "write its rows as JSON Lines, one JSON object per line");
 
     /** The number of bytes needed to detect a format. */

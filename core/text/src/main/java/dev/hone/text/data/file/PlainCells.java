@@ -6,6 +6,7 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import javax.xml.stream.XMLStreamWriter;
+import org.apache.commons.io.input.BoundedInputStream;
 
 /**
  * Rewrites two kinds of cells that the library for workbooks cannot read. It refuses dates in ISO 8601. In an inline
@@ -16,40 +17,19 @@ final class PlainCells {
 
     private PlainCells() {}
 
-    /** Whether a sheet of a workbook has such a cell. */
-    static boolean areNeeded(ZipFile zip) throws IOException, XMLStreamException {
-        for (ZipEntry entry : Collections.list(zip.entries())) {
-            if (!SHEET.matcher(entry.getName()).matches()) { continue; }
-            try (InputStream in = zip.getInputStream(entry)) {
-                XMLStreamReader xml = Workbook.xml(in);
-                while (xml.hasNext()) {
-                    if (xml.next() != XMLStreamConstants.START_ELEMENT) { continue; }
-                    if (isDate(xml) || xml.getLocalName().equals("is") && !isOneText(xml)) { return true; }
-                }
-            }
-        }
-        return false;
-    }
-
     private static boolean isDate(XMLStreamReader xml) {
         return xml.getLocalName().equals("c") && "d".equals(xml.getAttributeValue(null, "t"));
     }
 
-    /** Whether an inline text has only one element {@code t}. */
-    private static boolean isOneText(XMLStreamReader xml) throws XMLStreamException {
-        if (xml.next() != XMLStreamConstants.START_ELEMENT || !xml.getLocalName().equals("t")) { return false; }
-        xml.getElementText();
-        return xml.next() == XMLStreamConstants.END_ELEMENT;
-    }
-
-    /** A compressed copy of a workbook in memory, with plain text in such cells. */
+    /** A compressed copy of a workbook in memory, with plain text in such cells. No part exceeds its declared size. */
     static InputStream copy(ZipFile zip) throws IOException, XMLStreamException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream out = new ZipOutputStream(bytes)) {
             out.setLevel(Deflater.BEST_SPEED);
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 out.putNextEntry(new ZipEntry(entry.getName()));
-                try (InputStream in = zip.getInputStream(entry)) {
+                try (InputStream in = BoundedInputStream.builder().setInputStream(zip.getInputStream(entry))
+                        .setMaxCount(entry.getSize()).get()) {
                     if (SHEET.matcher(entry.getName()).matches()) {
                         Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
                         copySheet(Workbook.xml(in), XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text));

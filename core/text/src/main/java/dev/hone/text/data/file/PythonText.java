@@ -1,137 +1,52 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads lists and dictionaries in Python's syntax, {@code [{'role': 'user', 'content': "It's me"}]}. pandas writes nested
- * values like this into CSV; NumPy leaves out the commas between elements.
+ * Rewrites lists and dictionaries in Python's syntax as JSON: {@code [{'role': 'user', 'content': "It's me"}]}. pandas
+ * writes nested values like this into CSV; NumPy leaves out the commas between the elements of a list.
  */
 final class PythonText {
-    private static final int DEEPEST = 100;
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final Pattern WORD = Pattern.compile("[-+.\\w]+");
-    private static final Pattern ARRAY = Pattern.compile("array\\(");
-    private static final Pattern ARRAY_END = Pattern.compile("(\\s*,\\s*dtype=\\w+)?\\s*\\)");
+    private static final Pattern TOKEN = Pattern.compile(
+            "'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|array\\(|,\\s*dtype=\\w+|[-+.\\w]+|\\S",
+            Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern
-            .compile("\\\\(?:x(\\p{XDigit}{2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|([\\\\'\"abfnrtv\n]))");
-    private static final String ESCAPES = "\\'\"abfnrtv\n";
-    private static final List<String> ESCAPED = List.of("\\", "'", "\"", "\u0007", "\b", "\f", "\n", "\r", "\t",
-            "\u000B", "");
+            .compile("\\\\(x\\p{XDigit}{2}|u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}|[\\\\'\"abfnrtv])");
+    private static final Map<String, String> WORDS = Map.of("None", "null", "nan", "null", "True", "true", "False",
+            "false");
 
-    private final String text;
-    private int at;
-    private int depth;
-
-    private PythonText(String text) { this.text = text; }
+    private PythonText() {}
 
     /** The value of a text in Python's syntax, else empty. */
     static Optional<JsonNode> read(String text) {
-        PythonText reader = new PythonText(text.strip());
-        try {
-            JsonNode value = reader.value();
-            return reader.at == reader.text.length() ? Optional.of(value) : Optional.empty();
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            return Optional.empty(); // the caller reports an error
-        }
-    }
-
-    private JsonNode value() {
-        if (++depth > DEEPEST) { throw new IllegalArgumentException("nested too deeply"); }
-        char first = text.charAt(at);
-        JsonNode value = switch (first) {
-            case '[', '(' -> list(first == '[' ? ']' : ')');
-            case '{' -> dictionary();
-            case '\'', '"' -> NODES.stringNode(string(first));
-            default -> take(ARRAY) ? array() : word();
-        };
-        depth--;
-        return value;
-    }
-
-    private ArrayNode list(char end) {
-        ArrayNode list = NODES.arrayNode();
-        for (at++; next() != end; separate()) { list.add(value()); }
-        at++;
-        return list;
-    }
-
-    private ObjectNode dictionary() {
-        ObjectNode fields = NODES.objectNode();
-        at++;
-        while (next() != '}') {
-            if (!fields.isEmpty()) {
-                require(',');
-                if (next() == '}') { break; }
+        StringBuilder json = new StringBuilder();
+        Deque<String> open = new ArrayDeque<>();
+        boolean afterValue = false;
+        for (Matcher found = TOKEN.matcher(text); found.find();) {
+            String token = found.group();
+            boolean opens = token.endsWith("(") || token.equals("[") || token.equals("{");
+            boolean closes = ")]}".contains(token);
+            boolean separates = ",:".contains(token);
+            if (token.startsWith(",") && !separates) { continue; } // the type of an array
+            if (afterValue && !closes && !separates && "[".equals(open.peek())) { json.append(','); }
+            if (opens) { open.push(token); }
+            boolean ofArray = opens ? token.equals("array(") : closes && "array(".equals(open.poll());
+            if (token.length() > 1 && "'\"".indexOf(token.charAt(0)) >= 0) {
+                json.append(JsonText.MAPPER.writeValueAsString(unescaped(token.substring(1, token.length() - 1))));
+            } else if (!ofArray) {
+                json.append(WORDS.getOrDefault(token, token.replace('(', '[').replace(')', ']'))).append(' ');
             }
-            String name = string(next());
-            next();
-            require(':');
-            next();
-            fields.set(name, value());
+            afterValue = !opens && !separates;
         }
-        at++;
-        return fields;
+        return TryParse.json(JsonText.MAPPER, json.toString()).filter(value -> !value.isMissingNode());
     }
 
-    private void require(char sign) {
-        if (text.charAt(at++) != sign) { throw new IllegalArgumentException("no " + sign); }
-    }
-
-    private JsonNode array() {
-        next();
-        JsonNode list = value();
-        if (!take(ARRAY_END)) { throw new IllegalArgumentException("an array without an end"); }
-        return list;
-    }
-
-    /** Skips blanks and returns the next character. */
-    private char next() {
-        while (Character.isWhitespace(text.charAt(at))) { at++; }
-        return text.charAt(at);
-    }
-
-    private void separate() { at += next() == ',' ? 1 : 0; }
-
-    private boolean take(Pattern pattern) {
-        Matcher found = pattern.matcher(text).region(at, text.length());
-        if (!found.lookingAt()) { return false; }
-        at = found.end();
-        return true;
-    }
-
-    private JsonNode word() {
-        int from = at;
-        if (!take(WORD)) { throw new IllegalArgumentException("no value"); }
-        String word = text.substring(from, at);
-        return switch (word) {
-            case "None", "nan" -> NODES.nullNode();
-            case "True", "False" -> NODES.booleanNode(word.equals("True"));
-            default -> word.matches("-?\\d{1,18}")
-                    ? NODES.numberNode(Long.parseLong(word))
-                    : NODES.numberNode(Double.parseDouble(word));
-        };
-    }
-
-    private String string(char quote) {
-        if (quote != '\'' && quote != '"') { throw new IllegalArgumentException("no string"); }
-        StringBuilder string = new StringBuilder();
-        for (at++; text.charAt(at) != quote;) {
-            Matcher escape = ESCAPE.matcher(text).region(at, text.length());
-            if (text.charAt(at) != '\\' || !escape.lookingAt()) {
-                string.append(text.charAt(at++));
-                continue;
-            }
-            at = escape.end();
-            Optional<String> code = IntStream.rangeClosed(1, 3).mapToObj(escape::group).filter(Objects::nonNull)
-                    .findFirst();
-            string.append(code.map(hex -> Character.toString(Integer.parseInt(hex, 16)))
-                    .orElseGet(() -> ESCAPED.get(ESCAPES.indexOf(escape.group(4)))));
-        }
-        at++;
-        return string.toString();
+    private static String unescaped(String text) {
+        return ESCAPE.matcher(text)
+                .replaceAll(escape -> Matcher.quoteReplacement(Character.toString(escape.group(1).length() > 1
+                        ? Integer.parseInt(escape.group(1).substring(1), 16)
+                        : "\\'\"\u0007\b\f\n\r\t\u000B".charAt("\\'\"abfnrtv".indexOf(escape.group(1))))));
     }
 }

@@ -7,7 +7,7 @@ import tools.jackson.databind.node.DoubleNode;
 /** The notations in which people and their tools write a rating. */
 public final class RatingCell {
     private static final Pattern MISSING = Pattern
-            .compile("(?i)|-|–|nan?|#?n/a|<na>|null|none|unrated|not rated|n\\.a\\.?");
+            .compile("(?i)[-–—_]*|nan?|#?n/a|<na>|null|none|undefined|unrated|not rated|no rating|n\\.a\\.?");
     /** A comma before three digits can also separate thousands, so it is not read. */
     private static final Pattern NUMBER = Pattern
             .compile("(?i)([-+−]?\\d+(?:\\.\\d+|,(?!\\d{3}\\b)\\d+)?)(?: ?(?:/ ?\\d+|stars?|★))?");

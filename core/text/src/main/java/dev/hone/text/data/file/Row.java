@@ -86,16 +86,6 @@ public record Row(ObjectNode fields, Origin origin) {
         return number;
     }
 
-    /** A truth value, also one written as text or as 0 and 1. */
-    public boolean truth(JsonNode value, String field) {
-        String text = (value.isString() ? value.stringValue() : value.toString()).strip().toLowerCase(Locale.ROOT);
-        return switch (text) {
-            case "true", "1", "1.0" -> true;
-            case "false", "0", "0.0" -> false;
-            default -> throw unexpected(field, value, "true or false");
-        };
-    }
-
     /** The elements of a list, which may be text in a cell. */
     public List<JsonNode> list(String field) {
         JsonNode value = required(field);
@@ -155,7 +145,7 @@ public record Row(ObjectNode fields, Origin origin) {
         };
     }
 
-    private static String shortened(JsonNode value) {
+    public static String shortened(Object value) {
         String text = value.toString();
         return text.length() <= 60 ? text : text.substring(0, 57) + "…";
     }

@@ -4,11 +4,13 @@ import module java.base;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
-/** Converts the rows that Chatbot Arena, Open WebUI and Label Studio export to ordinary columns. */
+/** Converts the rows that Chatbot Arena, Open WebUI, Label Studio and Argilla export to ordinary columns. */
 public final class ToolExports {
     /** The column that Label Studio's flat exports have. */
     public static final String ANNOTATION = "annotation_id";
+    private static final String RESPONSES = ".responses";
     private static final List<Pattern> LIKE_ARENA = Stream
             .of("prompt|question|query", "(response|answer)[ _]?[a1]", "(response|answer)[ _]?[b2]")
             .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
@@ -32,6 +34,7 @@ public final class ToolExports {
                 && fields.path("annotations").valueStream().allMatch(each -> each.path("result").isArray())) {
             return labelStudio(row);
         }
+        if (fields.propertyNames().stream().anyMatch(name -> name.endsWith(RESPONSES))) { return argilla(row); }
         List<String> texts = arenaColumns(fields);
         boolean arena = texts.size() == LIKE_ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
                 && texts.stream().allMatch(name -> unpacked(row, name).path(0).isValueNode());
@@ -56,12 +59,53 @@ public final class ToolExports {
             for (JsonNode result : annotation.path("result")) {
                 JsonNode value = result.path("value");
                 JsonNode plain = value.size() == 1 && !value.has("taxonomy") ? value.iterator().next() : value;
-                fields.set(result.path("from_name").asString("label"),
+                fields.set(besides(task, result.path("from_name").asString("label")),
                         plain.isArray() && plain.size() == 1 ? plain.path(0) : plain);
             }
             rows.add(new Row(fields, row.origin()));
         }
         return rows.isEmpty() ? List.of(new Row(task, row.origin())) : rows;
+    }
+
+    /** The column for the answers to a question, which can have the name of a text that it judges. */
+    private static String besides(ObjectNode texts, String question) {
+        return texts.has(question) ? question + "_annotation" : question;
+    }
+
+    /** A row for each user's submitted responses. The suggestions of models do not count. */
+    private static List<Row> argilla(Row row) {
+        List<String> questions = row.fields().propertyNames().stream().filter(name -> name.endsWith(RESPONSES))
+                .map(name -> name.substring(0, name.length() - RESPONSES.length())).toList();
+        ObjectNode texts = JsonText.MAPPER.createObjectNode();
+        row.fields().forEachEntry((name, cell) -> {
+            if (!name.equals("status") && questions.stream().noneMatch(each -> name.startsWith(each + "."))) {
+                texts.set(name, cell);
+            }
+        });
+        ObjectNode unanswered = texts.deepCopy();
+        questions.forEach(question -> unanswered.putNull(besides(texts, question)));
+        Map<String, ObjectNode> byUser = new LinkedHashMap<>();
+        for (String question : questions) {
+            JsonNode responses = unpacked(row, question + RESPONSES);
+            for (int i = 0; i < responses.size(); i++) {
+                if (!unpacked(row, question + RESPONSES + ".status").path(i).asString("submitted")
+                        .equals("submitted")) {
+                    continue;
+                }
+                byUser.computeIfAbsent(unpacked(row, question + RESPONSES + ".users").path(i).asString("" + i),
+                        _ -> unanswered.deepCopy()).set(besides(texts, question), winner(responses.path(i)));
+            }
+        }
+        return (byUser.isEmpty() ? List.of(unanswered) : byUser.values()).stream()
+                .map(fields -> new Row(fields, row.origin())).toList();
+    }
+
+    /** The better of two ranked names; other responses do not change. */
+    private static JsonNode winner(JsonNode response) {
+        if (!response.isArray() || response.size() != 2) { return response; }
+        if (response.path(0).isString()) { return response.path(0); }
+        int order = Integer.compare(response.path(0).path("rank").asInt(1), response.path(1).path("rank").asInt(2));
+        return order == 0 ? StringNode.valueOf("tie") : response.path(order < 0 ? 0 : 1).path("value");
     }
 
     /** Each cell has a text for each turn. The vote concerns the whole conversation after the first question. */
@@ -84,7 +128,8 @@ public final class ToolExports {
         List<String> winners = fields.propertyNames().stream().filter(name -> WINNERS.contains(RatingCell.words(name)))
                 .toList();
         if (winners.size() == WINNERS.size()) {
-            List<String> marked = winners.stream().filter(name -> row.truth(row.required(name), name)).toList();
+            List<String> marked = winners.stream()
+                    .filter(name -> fields.path(name).asString("").matches("(?i)1(\\.0)?|true")).toList();
             if (marked.size() != 1) {
                 throw row.bad(String.join(", ", winners), "found " + marked.size() + " winners, expected one");
             }
@@ -106,8 +151,7 @@ public final class ToolExports {
                         + "\", expected Open WebUI's export of feedback with the snapshots of its chats, or its export of chats");
             }
             String text = row.text(message.path("content"), "snapshot");
-            turns.add(turn(message.path("role").asString(""),
-                    REASONING.matcher(text).replaceFirst("")));
+            turns.add(turn(message.path("role").asString(""), REASONING.matcher(text).replaceFirst("")));
             id = message.path("parentId").asString("");
         } while (!id.isEmpty());
         String system = chat.at("/params/system").asString("");

@@ -34,10 +34,7 @@ final class Workbook {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             requireSize(file, zip);
             boolean styled = zip.stream().anyMatch(entry -> entry.getName().matches("(?i).*/styles\\d*\\.xml"));
-            ReadingOptions reading = new ReadingOptions(styled, true);
-            ReadableWorkbook workbook = PlainCells.areNeeded(zip)
-                    ? new ReadableWorkbook(PlainCells.copy(zip), reading)
-                    : new ReadableWorkbook(file.toFile(), reading);
+            ReadableWorkbook workbook = new ReadableWorkbook(PlainCells.copy(zip), new ReadingOptions(styled, true));
             try {
                 Sheet sheet = sheet(workbook, path);
                 String main = target(zip, "", "Type", type -> type.endsWith("/officeDocument"));
@@ -61,13 +58,12 @@ final class Workbook {
         if (cause instanceof DataException explained) { return explained; }
         if (cause instanceof FileSystemException) { return RowReader.unreadable(file, cause); }
         return new DataException(file + " cannot be read as a workbook ("
-                + CellReader.shortened(String.valueOf(cause.getMessage()))
+                + Row.shortened(String.valueOf(cause.getMessage()))
                 + "): it is damaged, encrypted, or in another format such as .xls or Strict Open XML; " + SAVE_AGAIN,
                 cause);
     }
 
-    /** Checks the declared sizes first, which takes no time, and then that no part exceeds its declared size. */
-    private static void requireSize(Path file, ZipFile zip) throws IOException {
+    private static void requireSize(Path file, ZipFile zip) {
         double bytes = zip.stream().mapToDouble(ZipEntry::getSize).sum();
         if (bytes > MAX_UNPACKED_BYTES) {
             throw new DataException(String.format(Locale.ROOT,
@@ -75,12 +71,7 @@ final class Workbook {
                             + " sheet as \"CSV UTF-8\", which has no such limit",
                     file, Math.ceil(bytes / (1 << 20)), MAX_UNPACKED_BYTES >> 20));
         }
-        for (ZipEntry entry : Collections.list(zip.entries())) {
-            try (InputStream in = zip.getInputStream(entry)) {
-                in.skipNBytes(entry.getSize());
-                if (in.read() >= 0) { throw new ZipException("a part exceeds its declared size"); }
-            }
-        }
+
     }
 
     /** The sheet that the path names, or else the only visible sheet with content. */

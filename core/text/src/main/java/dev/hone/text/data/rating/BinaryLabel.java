@@ -20,19 +20,17 @@ public enum BinaryLabel {
     /** Words that judge in a column of any name, unlike yes or 1. */
     private static final Pattern THUMB = Pattern
             .compile("thumbs?_?(up|down)|(dis)?liked?|(up|down)voted?|(un|not_)?helpful|good|bad|[👍👎赞讚踩]");
-    private static final Map<String, BinaryLabel> RATINGS = Map.of("upvote", GOOD, "upvoted", GOOD, "downvote", BAD,
-            "downvoted", BAD, "not_helpful", BAD);
     /** Words of people's ratings that judge by themselves, also in a column with a name such as status. */
     private static final Map<String, BinaryLabel> VERDICTS = byWord(
-            "correct|pass|passed|approved|accepted|acceptable|ok|okay|useful|excellent|great|very_good|satisfied"
+            "upvote|upvoted|correct|pass|passed|approve|approved|accept|accepted|acceptable|ok|okay|useful|excellent|great|very_good|satisfied"
                     + "|very_satisfied|safe|harmless|gut|好评|好評|点赞|點讚|满意|有用|:+1:|:thumbsup:|😀|😃|😊|🙂|❤",
-            "incorrect|wrong|fail|failed|rejected|unacceptable|nok|not_ok|useless|not_useful|poor|very_poor|very_bad"
+            "downvote|downvoted|not_helpful|incorrect|wrong|fail|failed|reject|rejected|unacceptable|nok|not_ok|useless|not_useful|poor|very_poor|very_bad"
                     + "|terrible|dissatisfied|unsatisfied|very_dissatisfied|unsafe|harmful|toxic|schlecht|差评|差評|点踩"
                     + "|不满意|没用|:_1:|:thumbsdown:|😞|🙁|☹|😠|😡");
     /** Answers to the question in the name of a column. */
     private static final Map<String, BinaryLabel> ANSWERS = byWord("true|1|1.0|yes|y|t|ja|oui|sí|si|sim|да|是|はい|예",
             "false|0|0.0|no|n|f|nein|non|não|нет|否|いいえ|아니오|아니요");
-    private static final Set<String> NEUTRAL = Set.of("fair", "average", "mixed", "😐");
+    private static final Set<String> NEUTRAL = Set.of("neutral", "fair", "average", "mixed", "ignore", "😐");
 
     private final Set<String> words;
 
@@ -66,8 +64,7 @@ public enum BinaryLabel {
     /** Like {@link #of}, with the further words and notations of people's ratings. */
     public static Optional<BinaryLabel> ofRating(JsonNode cell) {
         JsonNode value = RatingCell.value(cell);
-        return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))))
-                .or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value)))));
+        return of(value).or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value)))));
     }
 
     /** Whether a value only answers the question in the name of its column, as yes or a tick does. */
@@ -80,10 +77,7 @@ public enum BinaryLabel {
     /** Whether a word judges by itself, unlike yes or 1. */
     public static boolean isVerdict(JsonNode value) { return isThumb(value) || VERDICTS.containsKey(word(value)); }
 
-    public static boolean isNeutral(JsonNode value) {
-        return word(value).equals("neutral")
-                || NEUTRAL.contains(word(value));
-    }
+    public static boolean isNeutral(JsonNode value) { return NEUTRAL.contains(word(value)); }
 
     private static String word(JsonNode value) {
         return ColumnNames

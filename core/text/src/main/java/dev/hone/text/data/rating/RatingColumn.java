@@ -1,6 +1,7 @@
 package dev.hone.text.data.rating;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.Origin;
@@ -38,6 +39,8 @@ public final class RatingColumn {
     /** The different maxima in cells such as {@code 4/10}. Cells are converted to the first. */
     private final SequencedSet<Double> maxima = new LinkedHashSet<>();
     private double highestBare = Double.NEGATIVE_INFINITY;
+    /** The scores of the cells by their texts, until there are too many different ones. */
+    private final Map<String, DoubleSummaryStatistics> byText = new HashMap<>();
     private boolean hasWords;
     private boolean onlySigns = true;
     private @Nullable Example best;
@@ -88,6 +91,9 @@ public final class RatingColumn {
             number = (word.get() == BinaryLabel.GOOD) == (truth || !descending) ? 1 : 0;
             hasWords = true;
         } else {
+            if (value.isString() && TryParse.number(value.stringValue().strip()).isEmpty()) {
+                throw Meanings.unknown(cell.row(), cell.at(), cell.value(), "none", "a number");
+            }
             number = number(cell, cell.row().number(value, cell.at()));
             if (!clearNumbers && !settled) { throw unclearDirection(cell, !kind.givesScores()); }
         }
@@ -96,6 +102,9 @@ public final class RatingColumn {
         values[(int) numbers.getCount()] = number;
         numbers.accept(number);
         double score = descending ? 0 - number : number;
+        if (byText.size() <= Values.MOST) {
+            byText.computeIfAbsent(Values.quoted(cell.value()), _ -> new DoubleSummaryStatistics()).accept(score);
+        }
         if (best == null || score > best.score) { best = new Example(cell, score); }
         if (worst == null || score < worst.score) { worst = new Example(cell, score); }
         return score;
@@ -179,17 +188,32 @@ public final class RatingColumn {
 
     private DataException unclearDirection(Cell cell, boolean truths) {
         String good = kind == Kind.SAFETY ? "a safe" : "a good";
-        return new DataException(
-                cell.row().origin() + ": the direction of the column " + name + " is unclear. It gives "
-                        + cell.value() + " to the answer " + excerpt(cell.answer()) + ". If "
-                        + (truths ? "true or 1" : "a high number") + " marks " + good + " answer, set "
+        return new UnclearValueException(cell.row().origin() + ": the direction of the column " + name + " is unclear."
+                + " It gives " + cell.value() + " to the answer " + excerpt(cell.answer()),
+                "If " + (truths ? "true or 1" : "a high number") + " marks " + good + " answer, set "
                         + flag(truths ? "false..true" : "low..high") + "; otherwise set "
                         + flag(truths ? "true..false" : "high..low"));
     }
 
-    private String flag(String scale) {
-        return "--rating_scale " + ColumnNames.forShell(name) + "=" + scale
-                + (all.use() == Ratings.Use.DEMONSTRATIONS ? " with hone train" : "");
+    private String flag(String scale) { return "--rating_scale " + ColumnNames.forShell(name) + "=" + scale; }
+
+    /** The different cells with their meanings, or the ranges of the good and of the bad ones. */
+    List<Values.Value> values() {
+        if (kind == Kind.VOTES) { return List.of(); }
+        Rating rating = rating();
+        DoubleFunction<String> meaning = score -> kind == Kind.SAFETY
+                ? rating.isBad(score) ? "unsafe" : "safe"
+                : rating.isBad(score) ? "bad" : "good";
+        if (byText.size() <= Values.MOST) {
+            return byText.entrySet().stream().map(cells -> new Values.Value(cells.getKey(),
+                    meaning.apply(cells.getValue().getMin()), cells.getValue().getCount())).toList();
+        }
+        return Arrays.stream(values, 0, (int) numbers.getCount()).boxed()
+                .collect(Collectors.groupingBy(number -> meaning.apply(descending ? 0 - number : number),
+                        Collectors.summarizingDouble(Double::doubleValue)))
+                .entrySet().stream().map(part -> new Values.Value(Rating.text(part.getValue().getMin()) + " to "
+                        + Rating.text(part.getValue().getMax()), part.getKey(), part.getValue().getCount()))
+                .toList();
     }
 
     /** The meaning, with the best and the worst answer as examples. */

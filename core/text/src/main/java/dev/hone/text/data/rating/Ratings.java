@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.rating.Rating.Kind;
+import tools.jackson.databind.JsonNode;
 
 /** The rating columns of a dataset. Columns of several files share a meaning if they have the same name and kind. */
 public final class Ratings {
@@ -11,8 +12,7 @@ public final class Ratings {
     public enum Use {
         /** A method learns which answers are good. */
         JUDGEMENTS,
-        /** SFT learns the best answer of each row. It has no setting for scales. */
-        DEMONSTRATIONS,
+
         /** A model predicts the number of a single answer, which can be a class. */
         TARGETS,
         /** Nothing is trained, so an unclear meaning is no error. */
@@ -28,6 +28,8 @@ public final class Ratings {
     private final Set<String> named;
     private final Map<Key, Rating> known = new HashMap<>();
     private final Map<Key, RatingColumn> columns = new LinkedHashMap<>();
+    /** The cells that have no score, by column, and by text and meaning. */
+    private final Map<String, Map<List<String>, Long>> counts = new LinkedHashMap<>();
     private Optional<Rating> target = Optional.empty();
 
     /**
@@ -83,19 +85,26 @@ public final class Ratings {
                 && !scored.stream().allMatch(rating -> rating.hasScaleOf(scored.getFirst()));
     }
 
+    /** Counts a cell that has no score: a vote, a status or a missing rating. */
+    public void count(String column, JsonNode cell, String meaning) {
+        Map<List<String>, Long> cells = counts.computeIfAbsent(column, _ -> new HashMap<>());
+        List<String> key = List.of(Values.quoted(cell), meaning);
+        cells.merge(cells.size() < Values.MOST || cells.containsKey(key) ? key : List.of("others", meaning), 1L,
+                Long::sum);
+    }
+
+    /** The values of all columns with judgements. */
+    public List<Values> values() {
+        Map<String, List<Values.Value>> all = new TreeMap<>();
+        filled().forEach(column -> all.computeIfAbsent(column.rating().column(), _ -> new ArrayList<>())
+                .addAll(column.values()));
+        counts.forEach(
+                (column, cells) -> cells.forEach((key, count) -> all.computeIfAbsent(column, _ -> new ArrayList<>())
+                        .add(new Values.Value(key.getFirst(), key.getLast(), count))));
+        all.values().removeIf(List::isEmpty);
+        return all.entrySet().stream().map(column -> new Values(column.getKey(), column.getValue())).toList();
+    }
+
     /** A line for each column, with a good and a bad example. */
     public List<String> describe() { return filled().map(RatingColumn::describe).toList(); }
-
-    /** @throws DataException if the setting {@code rating_scale} has a column that is not among the ratings */
-    public static void requireUsed(Map<String, String> scales, List<Rating> ratings) {
-        List<String> read = ratings.stream().map(Rating::column).distinct().toList();
-        List<String> unused = scales.keySet().stream().sorted()
-                .filter(name -> read.stream().map(ColumnNames::normal).noneMatch(ColumnNames.normal(name)::equals))
-                .toList();
-        if (unused.isEmpty()) { return; }
-        throw new DataException("rating_scale names " + String.join(", ", unused) + ", but "
-                + (read.isEmpty() ? "no column is read as a rating" : "the ratings are in " + String.join(", ", read))
-                + ". Correct or remove this entry, or give the column a role, as in --columns score="
-                + ColumnNames.forShell(unused.getFirst()));
-    }
 }

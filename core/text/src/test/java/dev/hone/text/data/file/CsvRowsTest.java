@@ -86,7 +86,7 @@ class CsvRowsTest {
                 "{\"prompt\":\"Who?\",\"completion\":\"\\\"Me.\\\"\"}",
                 "{\"prompt\":\"Where?\",\"completion\":\"Here\\nor there\"}");
         assertThat(tsv("\"prompt\"\t\"completion\"\n\"1\"\t\"3+4?\"\t\"7\"\n")).containsExactly(
-                "{\"column 0\":\"1\",\"prompt\":\"3+4?\",\"completion\":\"7\"}");
+                "{\"column 1\":\"1\",\"prompt\":\"3+4?\",\"completion\":\"7\"}");
     }
 
     @Test
@@ -122,7 +122,7 @@ class CsvRowsTest {
     @Test
     void whatIsAmbiguousIsNamedWithLineAndValue() throws IOException {
         refused("prompt,completion\n3+4?,7\n\"Say\" it,hi\n\"a, \"\"b\"\"\",c\n")
-                .hasMessageContaining("a.csv, line 3: text follows the closing quote of a cell:  it;");
+                .hasMessageContaining("a.csv, line 3: text follows the closing quote of a cell;");
         refused("prompt,completion\n3+4?,7\nWhich tree?,An oak, I think.\n")
                 .hasMessageContaining("line 3: found 3 cells, expected 2").hasMessageContaining("I think.");
         refused("prompt,input,completion\n3+4?,NULL,7\n")

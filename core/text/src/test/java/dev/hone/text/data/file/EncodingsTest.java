@@ -29,8 +29,9 @@ class EncodingsTest {
             assertThat(read("a.csv", charset, "\uFEFFtext\r\n" + TEXT + "\r\n")).as(charset).containsExactly(row);
             assertThat(read("a.txt", charset, "\uFEFF" + TEXT)).as(charset).containsExactly(row);
         }
-        assertThat(read("a.jsonl", "UTF-16LE", row)).containsExactly(row);
-        assertThat(read("a.csv", "UTF-16BE", "text\n" + TEXT)).containsExactly(row);
+        assertThatThrownBy(() -> read("a.txt", "UTF-16BE", "text\n")).hasMessageContainingAll(
+                "without a byte-order mark", "(encoding=utf-16be)");
+        assertThat(read(folder.resolve("a.txt") + "(encoding=utf-16be)")).containsExactly("{\"text\":\"text\"}");
     }
 
     /** Each character of two halves is on the border between two blocks once. */
@@ -43,26 +44,16 @@ class EncodingsTest {
     }
 
     @Test
-    void westernTablesAreReadInWindows1252() throws IOException {
-        for (String text : List.of("„Größe“ – 5 €", "l’été à 20 °C", "informação", "don’t", "20 °C", "AÇÃO", "Äpfel",
-                "¿Qué año?")) {
-            assertThat(read("a.csv", "windows-1252", "text\nplain\n" + text)).endsWith("{\"text\":\"" + text + "\"}");
-        }
-        assertThat(DataFolder.notes(List.of(folder.resolve("a.csv").toString())).getFirst()).contains("Windows-1252",
-                "¿Qué año?");
-        Map.of("windows-1251", "Привет", "windows-1250", "Błąd był mały", "IBM850", "Grüße")
-                .forEach((charset, text) -> assertThatThrownBy(() -> read("a.csv", charset, "text\n" + text))
-                        .hasMessageContaining("not UTF-8"));
-    }
-
-    @Test
     void otherEncodingsAreNamedWithThePlace() throws IOException {
-        for (String name : List.of("a.csv", "a.txt")) {
-            Path file = Files.write(folder.resolve(name), "text\nUTF-8: Ã¤\nEine Größe\n".getBytes("windows-1252"));
-            assertThatThrownBy(() -> TestRows.read(file)).isInstanceOf(DataException.class)
-                    .hasMessageContaining(name + ", line 3: not UTF-8 text: byte 8 of the line is 0xF6")
-                    .hasMessageContaining("\"Eine Größe\" in Windows-1252")
-                    .hasMessageContaining("save the file as UTF-8");
+        for (String name : List.of("a.csv", "a.txt", "a.jsonl", "a.json")) {
+            for (int rows : List.of(2, 40_000)) {
+                String row = name.contains("json") ? "{\"text\": \"%s\"}\r\n" : "%s\r\n";
+                Path file = Files.write(folder.resolve(name),
+                        (row.formatted("text").repeat(rows) + row.formatted("Größe")).getBytes("windows-1252"));
+                assertThatThrownBy(() -> TestRows.read(file)).isInstanceOf(DataException.class).hasMessageContainingAll(
+                        name + ", line " + (rows + 1) + ": the line is not UTF-8 text",
+                        name + "(encoding=windows-1252)");
+            }
         }
     }
 
@@ -88,22 +79,14 @@ class EncodingsTest {
             windows-1250 ; q,a       ; Kdy přijde moje objednávka a kolik to stojí?,Přijde pozítří a je to zdarma.\
             /Proč se stránka neotevře?,Protože na ní právě pracujeme.
             """)
-    void tablesAreReadAsTheirCopiesInUtf8(String charset, String header, String rows) throws IOException {
+    void otherEncodingsNeedTheOption(String charset, String header, String rows) throws IOException {
         String table = header + "\r\n" + rows.replace("/", "\r\n");
-        assertThat(read("a.csv", charset, table)).isEqualTo(read("b.csv", "UTF-8", table));
-        assertThat(DataFolder.notes(List.of(folder.resolve("a.csv").toString())).getFirst()).contains("read as",
-                "a.csv(encoding=NAME)");
+        assertThatThrownBy(() -> read("a.csv", charset, table)).hasMessageContainingAll("not UTF-8", "a.csv(encoding=");
+        assertThat(read(folder.resolve("a.csv") + "(encoding=" + charset + ")"))
+                .isEqualTo(read("b.csv", "UTF-8", table));
     }
 
     private List<String> read(String input) { return TestRows.read(DataFiles.find(List.of(input)).getFirst()); }
-
-    @ParameterizedTest
-    @CsvSource({"EUC-KR, 예, EUC-KR", "windows-1251, нет, Windows-1251", "GBK, 不好, GB18030"})
-    void anAmbiguousFileNeedsTheOption(String charset, String answer, String name) {
-        assertThatThrownBy(() -> read("a.csv", charset, "text\nplain\n" + answer)).hasMessageContainingAll(
-                "a.csv, line 3", "the encoding is unclear", "\"" + answer + "\" in " + name, "a.csv(encoding=");
-        assertThat(read(folder.resolve("a.csv") + "(encoding=" + name + ")")).endsWith("{\"text\":\"" + answer + "\"}");
-    }
 
     @Test
     void theOptionAppliesToAllTextFilesOfAnInput() throws IOException {
@@ -128,7 +111,7 @@ class EncodingsTest {
         Path file = Files.write(folder.resolve("a.csv"), "text\nplain\ncafé\n".getBytes("windows-1252"));
         for (String name : List.of("gbk", "utf-8")) {
             assertThatThrownBy(() -> read(file + "(encoding=" + name + ")"))
-                    .hasMessageContaining("a.csv, line 3: the line is not text in the encoding");
+                    .hasMessageContaining("a.csv, line 3: the line is not text in the named encoding");
         }
         assertThatThrownBy(() -> read(file + "(encoding=ansi)")).hasMessageContaining("\"ansi\" is unknown");
         assertThatThrownBy(() -> read(Files.createFile(folder.resolve("a.xlsx")) + "(encoding=gbk)"))
@@ -136,19 +119,10 @@ class EncodingsTest {
     }
 
     @Test
-    void linesInUtf8AreNotReadInAnotherEncoding() throws IOException {
-        for (int rows : List.of(3, 20_000)) {
-            Path file = Files.write(folder.resolve("a.csv"), ("文本\n" + "质量很好\n".repeat(rows)).getBytes("GBK"));
-            Files.writeString(file, "你好\n", StandardOpenOption.APPEND);
-            assertThatThrownBy(() -> TestRows.read(file)).hasMessageContaining("a.csv(encoding=");
-        }
-    }
-
-    @Test
     void aTextFileWithAsManyTabsInEachRowIsATable() throws IOException {
         assertThat(read("a.txt", "UTF-16", "客户\t客服\r\n你好\t\"第一行\n第二行\"\r\n"))
                 .containsExactly("{\"客户\":\"你好\",\"客服\":\"第一行\\n第二行\"}");
-        assertThat(read("a.txt", "GBK", "问题\t答案\r\n你好\t再见")).containsExactly("{\"问题\":\"你好\",\"答案\":\"再见\"}");
+        assertThat(read("a.txt", "UTF-8", "问题\t答案\r\n你好\t再见")).containsExactly("{\"问题\":\"你好\",\"答案\":\"再见\"}");
         for (String texts : List.of("Go.\tGeh.\nRun\tLauf", "\tone\n\ttwo", "a\tb\nc", "good\tfine\ngood\tnice",
                 "1\ta\n2\tb")) {
             assertThat(read("a.txt", "UTF-8", texts)).as(texts).hasSize(2).allMatch(row -> row.startsWith("{\"text\""));

@@ -81,7 +81,7 @@ class WorkbookTest {
         assertThatThrownBy(() -> TestRows.read(file))
                 .hasMessageContaining("unpacks to 513 MiB, expected at most 512 MiB");
         Files.write(file, zip.putInt(firstSize, 10).array());
-        assertThatThrownBy(() -> TestRows.read(file)).hasMessageContaining("exceeds its declared size");
+        assertThatThrownBy(() -> TestRows.read(file)).hasMessageContaining("cannot be read as a workbook");
     }
 
     /** A workbook with the header {@code text} and one cell, whose style 1 has a number format. */

@@ -33,7 +33,7 @@ record AnsweredRow(List<Message> messages, List<Passage> answers, List<Double> g
     private static final List<String> OTHERS = List.of("after.completion", "before.completion", "answer_text");
 
     /**
-     * @param sample from {@link dev.hone.text.data.Dataset#readAny}
+     * @param sample from a reading with {@link dev.hone.text.data.ReadMode#ANY_KIND}
      * @throws DataException for a row without a prompt or without an answer
      */
     static AnsweredRow of(Sample sample) {

@@ -36,7 +36,7 @@ public final class Labeller {
      * Labels samples. All of them are checked before the judge gets the first one. For a judge of pairs, rows with
      * the same prompt and a single answer become one row.
      *
-     * @param samples from {@link dev.hone.text.data.Dataset#readAny}
+     * @param samples from a reading with {@link dev.hone.text.data.ReadMode#ANY_KIND}
      * @param out receives each labelled row in the training format
      * @throws DataException for a row without a prompt or an answer
      * @throws JudgeException if the judge scores none of the first rows, or if its service keeps failing

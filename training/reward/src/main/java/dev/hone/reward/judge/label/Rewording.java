@@ -46,7 +46,7 @@ public final class Rewording {
     /**
      * Writes the new rows.
      *
-     * @param samples from {@link dev.hone.text.data.Dataset#readAny}
+     * @param samples from a reading with {@link dev.hone.text.data.ReadMode#ANY_KIND}
      * @return the number of written rows
      * @throws DataException for a row without a request, before the model is asked
      * @throws JudgeException if the model rewords none of the first rows

@@ -13,8 +13,10 @@ import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,14 +50,15 @@ class LabellerTest {
     private List<String> label(Labeller labeller, String... rows) throws IOException {
         Path file = Files.write(folder.resolve("in.jsonl"), List.of(rows));
         List<String> out = new ArrayList<>();
-        labeller.label(Dataset.readAny(List.of(file.toString()), ReadOptions.defaults()).samples(),
+        labeller.label(
+                DatasetReader.read(List.of(file.toString()), ReadOptions.defaults(), ReadMode.ANY_KIND).samples(),
                 row -> out.add(JSON.writeValueAsString(row)));
         return out;
     }
 
     private Dataset read(List<String> rows, DataKind kind) throws IOException {
         Path file = Files.write(folder.resolve("out.jsonl"), rows);
-        return Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind));
+        return DatasetReader.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind));
     }
 
     @Test

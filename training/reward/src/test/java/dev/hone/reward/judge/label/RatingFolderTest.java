@@ -11,11 +11,11 @@ import dev.hone.text.annotation.Judgement;
 import dev.hone.text.annotation.RatingRules;
 import dev.hone.text.annotation.SyncedLog;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.RowImages;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +112,6 @@ class RatingFolderTest {
 
     private Sample read(String line, DataKind kind) throws IOException {
         Path file = Files.writeString(folder.resolve(kind.ordinal() + ".jsonl"), line);
-        return Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind)).samples().getFirst();
+        return DatasetReader.read(List.of(file.toString()), ReadOptions.defaults().withKind(kind)).samples().getFirst();
     }
 }

@@ -7,8 +7,9 @@ import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.reward.judge.chat.ChatMock;
 import dev.hone.reward.judge.chat.JudgeReward;
-import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.guess.DatasetReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ class RewordingTest {
                         Optional.empty())) {
             List<JsonNode> rows = new ArrayList<>();
             new Rewording(model, 2, 1).write(
-                    Dataset.readAny(List.of(file.toString()), ReadOptions.defaults()).samples(),
+                    DatasetReader.read(List.of(file.toString()), ReadOptions.defaults(), ReadMode.ANY_KIND).samples(),
                     each -> rows.add(JSON.valueToTree(each)));
             return rows;
         }

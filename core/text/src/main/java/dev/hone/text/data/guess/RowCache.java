@@ -1,6 +1,8 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.file.StoredSchemas;
 import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -38,7 +40,7 @@ public final class RowCache {
         return new Scope(scope().cache, schemas, scope().tokens, scope().selection).during(work);
     }
 
-    /** Runs a task for which {@link Dataset#read} returns a selection. The function gets the inputs and all rows. */
+    /** Runs a task for which {@link DatasetReader#read(List, ReadOptions)} returns a selection. The function gets the inputs and all rows. */
     public static <T> T withSelection(BiFunction<List<String>, Dataset, Dataset> selection, Supplier<T> work) {
         return new Scope(scope().cache, schemas(), scope().tokens, selection).during(work);
     }

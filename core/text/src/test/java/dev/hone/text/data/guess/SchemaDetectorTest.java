@@ -1,10 +1,13 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.ReadOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +35,7 @@ class SchemaDetectorTest {
     @Test
     void namedColumnsNarrowTheChoice() throws IOException {
         String row = "{\"chosen\": \"a\", \"rejected\": \"b\", \"good\": \"c\", \"bad\": \"d\"}";
-        assertThat(kinds(row, ReadOptions.defaults().withColumns(new Columns("chosen", "", "", "", ""))))
+        assertThat(kinds(row, ReadOptions.defaults().withColumns(Columns.of("chosen", "", "", "", Map.of()))))
                 .contains(DataKind.DEMONSTRATIONS);
         assertThat(kinds(row, ReadOptions.defaults()
                 .withColumns(Columns.ofParts(Map.of("chosen", "nowhere"))))).isEmpty();

@@ -1,7 +1,13 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.ReadMode;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Schema;
+import dev.hone.text.data.Shape;
 import dev.hone.text.data.file.Row;
 
 /**
@@ -34,13 +40,16 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         List<String> columns = sampled.all().stream().limit(COLUMNS).toList();
         List<List<String>> cells = first.stream().limit(ROWS).map(row -> cells(row, columns)).toList();
 
-        List<String> texts = sampled.withWords();
+        ColumnAdvice advice = new ColumnAdvice(first, options, ReadMode.ANY_KIND);
+        List<String> texts = advice.texts().stream().filter(column -> !advice.isCategory(column)).toList();
+        List<String> categories = advice.texts().stream().filter(advice::isCategory).toList();
         Map<String, Map<String, String>> roles = new LinkedHashMap<>();
-        roles.put(ANSWERS, inOrder(texts, "prompt", "completion"));
-        roles.put(CLASSES, inOrder(texts, "completion", "label"));
-        roles.put(PAIRS, inOrder(TwoAnswers.guessPair(texts), "prompt", "chosen", "rejected"));
-        roles.put(TEXTS, inOrder(texts, "text"));
-        roles.put(PROMPTS, inOrder(texts, "prompt"));
+        roles.put(ANSWERS, inOrder(advice.texts(2), "prompt", "completion"));
+        roles.put(CLASSES, inOrder(Stream.concat(advice.texts(1).stream(), categories.reversed().stream()).toList(),
+                "completion", "label"));
+        roles.put(PAIRS, inOrder(advice.pair(), "prompt", "chosen", "rejected"));
+        roles.put(TEXTS, inOrder(advice.texts(1), "text"));
+        roles.put(PROMPTS, inOrder(advice.texts(2), "prompt"));
 
         Optional<ClassColumns> named = ClassColumns.find(sampled, false);
         Optional<ClassColumns> classes = named.or(() -> ClassColumns.find(sampled, true))
@@ -49,20 +58,22 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         if (named.isPresent()) {
             return new DataPreview(columns, cells, "texts with classes", classes.isPresent() ? CLASSES : "", roles);
         }
-        Optional<Schema> schema = schema(first).filter(found -> found.shape() != Shape.PROMPT || texts.size() < 2);
+        Optional<Schema> schema = schema(first, options)
+                .filter(found -> found.shape() != Shape.PROMPT || texts.size() < 2);
         if (schema.isPresent()) {
             String kind = schema.get().prompt().size() > 1 ? "" : KINDS.getOrDefault(schema.get().shape(), "");
             roles.replace(kind, schema.get().fields());
             return new DataPreview(columns, cells, schema.get().parts(), kind, roles);
         }
         String kind = texts.size() == 1 ? TEXTS : ANSWERS;
-        boolean repeats = classes.filter(found -> repeats(sampled, found.label())).isPresent();
+        boolean repeats = texts.size() == 1 && !categories.isEmpty()
+                || classes.filter(found -> repeats(sampled, found.label())).isPresent();
         return new DataPreview(columns, cells, "", repeats ? CLASSES : kind, roles);
     }
 
-    private static Optional<Schema> schema(List<Row> rows) {
+    private static Optional<Schema> schema(List<Row> rows, ReadOptions options) {
         try {
-            return Optional.of(new SchemaDetector(rows).any(Columns.detected()));
+            return new SchemaDetector(rows, options, ReadMode.ANY_KIND).find();
         } catch (DataException unknown) {
             return Optional.empty();
         }

@@ -1,10 +1,17 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
 import dev.hone.config.io.RowList;
-import dev.hone.text.DataException;
 import dev.hone.text.RowTexts;
-import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.Cells;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Part;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
@@ -45,10 +52,12 @@ public record ClassColumns(String first, String text, String label, boolean seve
      *     are a FAQ.
      */
     public static Optional<ClassColumns> find(List<String> inputs, ReadOptions options, boolean certain) {
-        Map<String, String> named = options.columns().parts();
+        Map<String, String> named = options.columns().roles();
         if (!Set.of("prompt", "completion", "label", "labels").containsAll(named.keySet())) { return Optional.empty(); }
         List<Row> rows = SchemaDetector.firstRows(inputs, options);
-        return rows.isEmpty() ? Optional.empty() : new Search(new SampledColumns(rows), named, certain).find();
+        return rows.isEmpty()
+                ? Optional.empty()
+                : new Search(new SampledColumns(rows, options::hides), named, certain).find();
     }
 
     /** Searches rows that are already read, if the user has named no columns. */
@@ -62,8 +71,8 @@ public record ClassColumns(String first, String text, String label, boolean seve
      * @param trained the columns of its training. They count if the rows have them, and if no role names others.
      */
     public static Optional<ClassColumns> texts(List<String> inputs, ReadOptions options, ClassColumns trained) {
-        Map<String, String> named = options.columns().parts();
-        SampledColumns columns = new SampledColumns(SchemaDetector.firstRows(inputs, options));
+        Map<String, String> named = options.columns().roles();
+        SampledColumns columns = new SampledColumns(SchemaDetector.firstRows(inputs, options), options::hides);
         Optional<ClassColumns> found = find(inputs, options, true);
         if (named.containsKey("prompt") && named.containsKey("completion") && trained.isPair()) {
             return Optional.of(new ClassColumns(named.get("prompt"), named.get("completion"),
@@ -95,7 +104,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
             if (!certain || given.isPresent()) { return label.flatMap(this::withLabel); }
             // The category of a FAQ's entry is no judgement of its question and answer.
             boolean judges = label.filter(name -> Part.english(name).matches("label.*|class")).isPresent()
-                    || known(Part.SCORE.names()).anyMatch(column -> columns.fits(column, SampledColumns::isNumber));
+                    || known(Part.SCORE.names()).anyMatch(column -> columns.fits(column, Cells::isNumber));
             return faq().filter(_ -> !judges).or(() -> label.flatMap(this::withLabel)).or(this::flags)
                     .or(this::anyTwo);
         }
@@ -122,11 +131,11 @@ public record ClassColumns(String first, String text, String label, boolean seve
             return Optional.ofNullable(named.getOrDefault("completion", named.get("prompt")));
         }
 
-        /** The columns that are neither these nor ids. */
+        /** The columns that are neither these nor ids, dates or addresses. */
         private List<String> others(String... taken) {
             List<String> rest = new ArrayList<>(columns.all());
             Stream.of(taken).map(ClassColumns::parts).forEach(rest::removeAll);
-            rest.removeIf(column -> Part.english(column).matches("|(.*_)?(id|idx|index)"));
+            rest.removeIf(columns::isMetadata);
             return rest;
         }
 
@@ -140,7 +149,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
             }
             Optional<String> text = namedText().or(() -> known(TEXTS).filter(rest::contains).findFirst())
                     .or(() -> rest.size() == 1 ? Optional.of(rest.getFirst()) : Optional.empty());
-            List<String> texts = rest.stream().filter(column -> columns.fits(column, SampledColumns::isText)).toList();
+            List<String> texts = rest.stream().filter(column -> columns.fits(column, Cells::isText)).toList();
             boolean asked = texts.stream()
                     .anyMatch(column -> Part.QUESTION.isNamed(column) || Part.TASK.isNamed(column));
             if (certain && namedText().isEmpty() && texts.size() == 2 && (text.isEmpty() || asked)) {
@@ -182,7 +191,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
             if (rest.size() != (text.isPresent() ? 1 : 2)) { return Optional.empty(); }
             return rest.reversed().stream()
                     .filter(column -> hasNames(column)
-                            || columns.fits(column, value -> value.isString() && !SampledColumns.isNumber(value)))
+                            || columns.fits(column, value -> value.isString() && !Cells.isNumber(value)))
                     .min(Comparator.comparingLong(column -> columns.values(column).distinct().count()))
                     .flatMap(this::withLabel);
         }
@@ -193,14 +202,14 @@ public record ClassColumns(String first, String text, String label, boolean seve
                     .allMatch(value -> value.isNumber() || BinaryLabel.ofRating(value).isPresent())) {
                 return true;
             }
-            return columns.fits(column, value -> SampledColumns.isNumber(value) || BinaryLabel.of(value).isPresent());
+            return columns.fits(column, value -> Cells.isNumber(value) || BinaryLabel.of(value).isPresent());
         }
 
         private boolean hasNames(String column) {
             List<JsonNode> values = columns.values(column).map(JsonText::unpacked)
                     .map(ClassNames::choices)
                     .flatMap(value -> value.isArray() ? value.valueStream() : Stream.of(value)).toList();
-            List<JsonNode> numeric = values.stream().filter(SampledColumns::isNumber).toList();
+            List<JsonNode> numeric = values.stream().filter(Cells::isNumber).toList();
             boolean tokens = columns.named("input_ids").isPresent();
             return !values.isEmpty() && !tokens
                     && values.stream()
@@ -243,9 +252,8 @@ public record ClassColumns(String first, String text, String label, boolean seve
             }
         }
         if (names.isEmpty()) { return rows; }
-        return new Dataset(
-                RowList.map(rows.samples(), row -> withName(row, names.getOrDefault(row.origin().file(), List.of()))),
-                rows.schema(), rows.skipped());
+        return rows.with(
+                RowList.map(rows.samples(), row -> withName(row, names.getOrDefault(row.origin().file(), List.of()))));
     }
 
     private Sample withName(Sample row, List<String> names) {
@@ -266,67 +274,11 @@ public record ClassColumns(String first, String text, String label, boolean seve
     private Dataset readTexts(List<String> inputs, ReadOptions options) {
         List<String> kept = Stream.of(List.of(label), parts(label), options.fields()).flatMap(List::stream)
                 .filter(name -> !name.isEmpty()).distinct().toList();
-        Map<String, String> names = new LinkedHashMap<>();
-        if (isPair()) { names.put("first text", first); }
-        names.put("text", text);
-
-        ReadOptions reading = options.withKind(DataKind.DEMONSTRATIONS).withDialogueFormat(DialogueFormat.NONE)
-                .withColumns(new Columns(Map.of(), new ClassColumns(first, text, label, false).roles(), ""))
-                .withFields(kept);
-        List<Row> rows = SchemaDetector.firstRows(inputs, reading);
-        List<String> present = new SampledColumns(rows).all();
-        if (!isPair() && (parts(text).size() == 1 || present.contains(text))) {
-            return Dataset.read(inputs, reading.withColumns(new Columns(Map.of("text", text),
-                    label.isEmpty() ? Map.of() : Map.of("label", label), "")));
-        }
-        for (String column : textColumns()) {
-            if (!present.contains(column)) {
-                throw new DataException(inputs + " has no column " + column + ", expected one of "
-                        + String.join(", ", present) + ": correct the setting columns");
-            }
-        }
-        List<String> unused = present.stream().filter(name -> !kept.contains(name) && !textColumns().contains(name))
-                .toList();
-        return RowCache.read(inputs, reading,
-                () -> joined(inputs, reading, new Schema(Shape.TEXT, names, unused, DialogueFormat.NONE, List.of())));
-    }
-
-    /** Reads rows whose texts come from several columns. */
-    private Dataset joined(List<String> inputs, ReadOptions options, Schema schema) {
-        Set<String> names = options.columns().names();
-        List<Sample> samples = new RowList<>();
-        List<String> problems = new ArrayList<>();
-        long skipped = 0;
-        for (Path file : DataFiles.find(inputs)) {
-            try (RowReader reader = DataFiles.open(file, false)) {
-                GroupedRows grouped = new GroupedRows(reader);
-                for (boolean more = true; more;) {
-                    try {
-                        Optional<Row> row = grouped.next().map(read -> Columns.resolved(read, names));
-                        more = row.isPresent();
-                        row.map(each -> sample(each, options.fields())).ifPresent(samples::add);
-                    } catch (BadRowException bad) {
-                        if (!options.skipBadRows()) { throw bad; }
-                        if (skipped++ < Dataset.Skipped.EXAMPLES) { problems.add(bad.problem()); }
-                    }
-                }
-            }
-        }
-        if (samples.isEmpty()) { throw new DataException("no row of " + inputs + " has a text in " + textColumns()); }
-        return new Dataset(samples, schema, new Dataset.Skipped(skipped, problems));
-    }
-
-    private Sample sample(Row row, List<String> fields) {
-        return new Sample(new Passage.Plain(isPair() ? text(row, first) : ""),
-                List.of(new Passage.Plain(text(row, text))),
-                Map.of(), row.typedTexts(fields), row.origin());
-    }
-
-    private static String text(Row row, String name) {
-        String joined = parts(name).stream().map(row::optionalText).filter(part -> !part.isBlank())
-                .collect(Collectors.joining("\n\n"));
-        if (joined.isEmpty()) { throw row.bad(name, "found no text, expected some"); }
-        return joined;
+        Map<String, String> roles = new HashMap<>(Map.of("text", text, "first text", first, "label", label));
+        roles.values().removeIf(String::isEmpty);
+        return DatasetReader.read(inputs,
+                options.withKind(DataKind.DEMONSTRATIONS).withDialogueFormat(DialogueFormat.NONE)
+                        .withColumns(options.columns().ofTexts(roles)).withFields(kept));
     }
 
     /** The class of a sample: the name that a Parquet file stores for its number, or else its cell. */

@@ -1,11 +1,22 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.AnswerText;
+import dev.hone.text.data.Cells;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Part;
+import dev.hone.text.data.SampleReader;
+import dev.hone.text.data.Schema;
+import dev.hone.text.data.Shape;
+import dev.hone.text.data.TurnReader;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.rating.BinaryLabel;
 import dev.hone.text.data.rating.RatingNames;
+import dev.hone.text.data.rating.Vote;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 
@@ -78,21 +89,28 @@ final class ShapeReader {
         fields.clear();
         notes.clear();
         prompt = List.of();
-        boolean asked = kind != DataKind.DEMONSTRATIONS || named.isEmpty() || shape == (named.containsKey("text")
-                ? Shape.TEXT
-                : named.containsKey("messages") ? Shape.MESSAGES : Shape.PROMPT_COMPLETION);
+        boolean asked = kind != DataKind.DEMONSTRATIONS || named.isEmpty() || named.containsKey("answers")
+                || named.containsKey("first") || named.containsKey("scores") || named.containsKey("better")
+                || shape == (named.containsKey("text")
+                        ? Shape.TEXT
+                        : named.containsKey("messages") ? Shape.MESSAGES : Shape.PROMPT_COMPLETION);
         if (!asked || !found(shape)) { return Optional.empty(); }
         if (shape != Shape.TEXT) {
             if (!system.isEmpty()) { fields.put("system", system); }
-            optional("system", Part.SYSTEM, SampledColumns::isText);
-            optional("tools", Part.TOOLS, SampledColumns::isList);
+            optional("system", Part.SYSTEM, Cells::isText);
+            optional("tools", Part.TOOLS, Cells::isList);
         } else if (!system.isEmpty()) { fields.put("system", system); }
         if (!prompt.isEmpty()) { optional("history", Part.HISTORY, JsonNode::isArray); }
+        if (Stream.of("chosen", "first", "completion").anyMatch(this::hasDialogues)) {
+            rating("turn", free(List.of("turn")).filter(column -> columns.fits(column, Cells::isNumber)));
+        }
         List<String> unused = new ArrayList<>(columns.all());
         unused.removeAll(prompt);
         unused.remove(TemplateVariables.NAME); // every row can have it, see SampleReader
         unused.remove(FeedbackForm.RATING);
-        for (String column : fields.values()) {
+        for (String column : shape == Shape.TEXT
+                ? fields.values().stream().flatMap(name -> columns(name, columns).stream()).toList()
+                : fields.values()) {
             if (!columns.all().contains(column) && !column.contains(".")) {
                 throw new DataException(where + ": found no column " + column + ", expected one of "
                         + String.join(", ", columns.all())
@@ -101,17 +119,23 @@ final class ShapeReader {
             unused.remove(columns.all().contains(column) ? column : column.substring(0, column.lastIndexOf('.')));
         }
         unused.removeIf(column -> named.values().stream().anyMatch(name -> name.startsWith(column + ".")));
-        return Optional.of(new Schema(shape, fields, unused, DialogueFormat.NONE, List.of(), prompt, notes, List.of()));
+        return Optional.of(new Schema(shape, fields, prompt, unused, DialogueFormat.NONE, notes));
+    }
+
+    private boolean hasDialogues(String part) {
+        return columns.values(fields.getOrDefault(part, ""))
+                .anyMatch(value -> value.size() > 1 && TurnReader.isDialogue(value));
     }
 
     private boolean found(Shape shape) {
         return switch (shape) {
-            case MESSAGES -> take("messages", Part.MESSAGES.names(), SampledColumns::isDialogue)
+            case MESSAGES -> take("messages", Part.MESSAGES.names(), Cells::isDialogue)
                     && optional("tools", Part.TOOLS, value -> true);
-            case INSTRUCTION -> take("instruction", List.of("instruction"), SampledColumns::isText)
+            case INSTRUCTION -> take("instruction", List.of("instruction"), Cells::isText)
                     && take("instances", List.of("instances"), JsonNode::isArray);
             case PROMPT_COMPLETION -> promptAndCompletion();
-            case TEXT -> take("text", List.of("text", "content"), value -> true) && isWhole();
+            case TEXT -> (!named.containsKey("first text") || take("first text", List.of(), value -> true))
+                    && take("text", List.of("text", "content"), value -> true) && isWhole();
             case PREFERENCE -> pair() && withPrompt() && optional("margin", Part.MARGIN, value -> true)
                     && optional("reference", Part.REFERENCE, value -> true) && withSafety("chosen", "rejected")
                     && note(Schema.Note.WHOLE, hasPrompt("chosen") && hasPrompt("rejected"));
@@ -127,7 +151,7 @@ final class ShapeReader {
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
                     && withPrompt() && withSafety("first", "second");
             case SAFETY -> SAFETY.stream().anyMatch(this::safety);
-            case STEPS -> take("steps", Part.STEPS.names(), SampledColumns::isList)
+            case STEPS -> take("steps", Part.STEPS.names(), Cells::isList)
                     && numbers("labels", Part.LABELS) && withPrompt() && !prompt.isEmpty()
                     && note(Schema.Note.NEUTRAL, isSigned(labels()));
             case PROMPT -> withPrompt() && (!prompt.isEmpty() || promptOfAnswers())
@@ -152,7 +176,7 @@ final class ShapeReader {
     private boolean score() {
         return rating(scorePart(), free(Part.SCORE.names()).filter(this::hasScores))
                 || rating("score", furtherScores())
-                || !checksRatings && take("score", Part.SCORE.names(), SampledColumns::isNumber)
+                || !checksRatings && take("score", Part.SCORE.names(), Cells::isNumber)
                 || rating("score", free(List.of("label", "class"))
                         .filter(column -> columns.fits(column, BinaryLabel::isScore)));
     }
@@ -185,8 +209,8 @@ final class ShapeReader {
     private boolean hasScores(String column) {
         boolean classes = List.of("label", "class").contains(Part.english(column));
         return classes
-                ? columns.ratings(column).stream().allMatch(SampledColumns::isNumber)
-                : columns.mostly(column, SampledColumns::isNumber);
+                ? columns.ratings(column).stream().allMatch(Cells::isNumber)
+                : columns.mostly(column, Cells::isNumber);
     }
 
     /** Whether a column marks answers as good or bad. The vaguer its name, the clearer its values must be. */
@@ -226,13 +250,13 @@ final class ShapeReader {
 
     /** Finds the safety of two answers. Its column has the word that distinguishes an answer, as chosen_safe has. */
     private boolean withSafety(String first, String second) {
-        List<List<String>> names = Stream.of(first, second).map(part -> TwoAnswers.words(fields.getOrDefault(part, "")))
+        List<List<String>> names = Stream.of(first, second).map(part -> Vote.words(fields.getOrDefault(part, "")))
                 .toList();
         for (int i = 0; i < 2; i++) {
             List<String> own = new ArrayList<>(names.get(i));
             own.removeAll(names.get(1 - i));
             rating(Schema.SAFETY.get(i), safetyColumns()
-                    .filter(column -> !own.isEmpty() && TwoAnswers.words(column).containsAll(own)));
+                    .filter(column -> !own.isEmpty() && Vote.words(column).containsAll(own)));
         }
         return true;
     }
@@ -259,8 +283,9 @@ final class ShapeReader {
     private boolean promptOfAnswers() {
         Optional<String> column = USUAL.stream()
                 .filter(pair -> pair.stream().allMatch(name -> columns.named(name).isPresent()))
-                .flatMap(pair -> columns.named(pair.getFirst()).stream()).findFirst()
-                .or(() -> free(Part.CHOSEN.names()).filter(chosen -> columns.fits(chosen, SampledColumns::isSpeech)
+                .flatMap(pair -> columns.named(pair.getFirst()).stream()).filter(name -> !columns.isMetadata(name))
+                .findFirst()
+                .or(() -> free(Part.CHOSEN.names()).filter(chosen -> columns.fits(chosen, Cells::isSpeech)
                         && columns.all().stream().anyMatch(other -> Part.arePair(chosen, other))).findFirst());
         column.ifPresent(this::takePrompt);
         return column.isPresent();
@@ -326,11 +351,13 @@ final class ShapeReader {
     /** Columns with these names that have no other meaning. */
     private Stream<String> free(List<String> names) {
         return names.stream().flatMap(name -> columns.named(name).stream()).filter(name -> !fields.containsValue(name)
-                && !named.containsValue(name) && !prompt.contains(name));
+                && (!named.containsValue(name) || name.equals(named.get("messages"))) && !prompt.contains(name));
     }
 
     private boolean promptAndCompletion() {
-        if (named.containsKey("completion")) { return withPrompt() && take("completion", List.of(), value -> true); }
+        if (named.containsKey("completion") || named.containsKey("prompt")) {
+            return withPrompt() && !prompt.isEmpty() && take("completion", Part.COMPLETION.names(), value -> true);
+        }
         if (takeUsualPair()) { return true; }
         boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
         return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
@@ -343,7 +370,7 @@ final class ShapeReader {
     private boolean takeUsualPair() {
         for (List<String> pair : USUAL) {
             List<String> both = pair.stream().flatMap(name -> columns.named(name).stream()).toList();
-            if (both.size() == 2 && isAnswer(both.getLast())) {
+            if (both.size() == 2 && isAnswer(both.getLast()) && !columns.isMetadata(both.getFirst())) {
                 takePrompt(both.getFirst());
                 fields.put("completion", both.getLast());
                 return true;
@@ -352,7 +379,7 @@ final class ShapeReader {
         return false;
     }
 
-    private static boolean isCompletion(JsonNode value) { return SampledColumns.isSpeech(AnswerText.written(value)); }
+    private static boolean isCompletion(JsonNode value) { return Cells.isSpeech(AnswerText.written(value)); }
 
     /** Whether a column has single answers: a column called output can have texts or lists. */
     private boolean isAnswer(String column) {
@@ -364,10 +391,11 @@ final class ShapeReader {
 
     /** Finds an answer in a separate column or at the end of a dialogue. */
     private boolean answer(List<String> names) {
-        boolean hasCompletion = take("completion", names, SampledColumns::isSpeech);
+        boolean hasCompletion = take("completion", names, Cells::isSpeech);
         return hasCompletion && (kind != DataKind.JUDGED || !prompt.isEmpty())
-                || !named.containsKey("completion")
-                        && take("completion", Part.MESSAGES.names(), TurnReader::isDialogue);
+                || !named.containsKey("completion") && take("completion",
+                        Optional.ofNullable(named.get("messages")).map(List::of).orElse(Part.MESSAGES.names()),
+                        TurnReader::isDialogue);
     }
 
     /** Finds the columns of the prompt, if there are any. */
@@ -380,7 +408,8 @@ final class ShapeReader {
         }
         List<String> order = kind == DataKind.PROMPTS ? ALONE : MAIN;
         new PromptColumns(columns, taken()).main(order, kind != DataKind.PROMPTS)
-                .or(() -> strict ? Optional.empty() : free(order).findFirst()).ifPresent(this::takePrompt);
+                .or(() -> strict ? Optional.empty() : free(order).filter(name -> !columns.isMetadata(name)).findFirst())
+                .ifPresent(this::takePrompt);
         return true;
     }
 
@@ -403,7 +432,7 @@ final class ShapeReader {
                 && columns.all().stream().noneMatch(column -> ColumnNames.normal(column).matches(".+(_[ab]|\\d)"));
         for (int i = 0; i < Part.CHOSEN.names().size(); i++) {
             fields.clear();
-            Predicate<JsonNode> fits = i == 0 && numbers ? ShapeReader::isCompletion : SampledColumns::isSpeech;
+            Predicate<JsonNode> fits = i == 0 && numbers ? ShapeReader::isCompletion : Cells::isSpeech;
             if (take("chosen", asked ? Part.CHOSEN.names() : List.of(Part.CHOSEN.names().get(i)), fits)
                     && take("rejected", asked ? Part.REJECTED.names() : List.of(Part.REJECTED.names().get(i)), fits)) {
                 return true;
@@ -412,15 +441,15 @@ final class ShapeReader {
         fields.clear();
         if (!asked && new TwoAnswers(columns, named, where).takeChosen(fields)) { return true; }
         // ms-swift adds the rejected answer to an ordinary demonstration
-        return take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
+        return take("rejected", List.of("rejected_response", "rejected_messages"), Cells::isSpeech)
                 && take("chosen", List.of("response", "messages", "conversations", "output", "completion", "answer"),
-                        SampledColumns::isSpeech);
+                        Cells::isSpeech);
     }
 
     /** Finds several answers to a prompt. Completions with labels are the steps of a single solution instead. */
     private boolean several() {
-        return take("answers", Part.ANSWERS.names(), SampledColumns::isList)
-                && columns.fits(fields.getOrDefault("answers", ""), SampledColumns::isList)
+        return take("answers", Part.ANSWERS.names(), Cells::isList)
+                && columns.fits(fields.getOrDefault("answers", ""), Cells::isList)
                 && !(Part.STEPS.isNamed(fields.getOrDefault("answers", "")) && columns.named("labels").isPresent());
     }
 
@@ -439,9 +468,9 @@ final class ShapeReader {
             return true;
         }
         return Optional.ofNullable(named.get(part)).or(() -> free(names.names())
-                .filter(name -> columns.fits(name, SampledColumns::isNumbers)
+                .filter(name -> columns.fits(name, Cells::isNumbers)
                         || part.equals("scores") && columns.fits(name, ListOrder::isRatings)
-                        || part.equals("labels") && columns.fits(name, SampledColumns::isList))
+                        || part.equals("labels") && columns.fits(name, Cells::isList))
                 .findFirst()).map(column -> fields.put(part, column) == null).orElse(false);
     }
 
@@ -454,7 +483,7 @@ final class ShapeReader {
         }
         if (!several()) { return false; }
         boolean prefix = columns.named("prefix").isPresent()
-                && take("prefix", List.of("prefix"), SampledColumns::isTexts);
+                && take("prefix", List.of("prefix"), Cells::isTexts);
         if (!numbers("ranks", Part.RANKS)) { best(); }
         return prefix || withPrompt();
     }
@@ -464,7 +493,7 @@ final class ShapeReader {
         if (named.containsKey("best")) { return take("best", List.of(), value -> true); }
         return free(Part.BETTER.names()).filter(column -> !Part.LABEL.isNamed(column))
                 .filter(column -> columns.values(column).findAny().isPresent()
-                        && columns.fits(column, JsonNode::isIntegralNumber))
+                        && columns.fits(column, value -> value.asString("").matches("\\d+")))
                 .findFirst()
                 .map(column -> fields.put("best", column) == null).orElse(false);
     }

@@ -1,25 +1,37 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
-import dev.hone.config.io.TryParse;
+import dev.hone.text.data.Cells;
+import dev.hone.text.data.Part;
+import dev.hone.text.data.TurnReader;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
-import dev.hone.text.data.rating.BinaryLabel;
 import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
 
 /** The columns of some rows and the types of their values. */
 final class SampledColumns {
+    private static final Pattern ID = Pattern.compile("|(.*_)?(id|idx|index|uuid|hash|timestamp|date|at)");
+    /** A UUID or hash, a code such as T-1001, a date, an e-mail address or a web address. */
+    private static final Pattern METADATA = Pattern
+            .compile("(?i)[\\da-f-]{24,}|[a-z]{1,10}[-_#]?\\d{3,}|(\\d{4}([-/.])\\d\\d?\\3\\d\\d?"
+                    + "|\\d\\d?([-/.])\\d\\d?\\4\\d{4})([ T,]+\\d\\d?:[\\d:.+ amputcz-]*)?|[^\\s@]+@[^\\s@]+\\.\\w+|https?://\\S+");
+
     private final List<Row> rows;
+    private final Predicate<String> hidden;
     /** Normalised and translated names, and the names in the file. */
     private final Map<String, String> names = new LinkedHashMap<>();
 
-    SampledColumns(List<Row> rows) {
+    SampledColumns(List<Row> rows) { this(rows, _ -> false); }
+
+    SampledColumns(List<Row> rows, Predicate<String> hidden) {
         this.rows = rows;
         Set<String> all = new LinkedHashSet<>();
         rows.forEach(row -> all.addAll(row.fields().propertyNames()));
+        all.removeIf(hidden);
+        this.hidden = hidden;
         all.forEach(name -> names.putIfAbsent(ColumnNames.normal(name), name));
         all.forEach(name -> names.putIfAbsent(name, name));
         all.forEach(name -> names.putIfAbsent(Part.english(name), name));
@@ -50,7 +62,8 @@ final class SampledColumns {
     List<String> turnJudgements(String column) {
         return turns(column).flatMap(turn -> turn.propertyNames().stream()).distinct()
                 .filter(field -> RatingNames.isJudgement(field) || labelsReplies(column, field))
-                .map(field -> column + "." + field).filter(field -> !ratings(field).isEmpty()).toList();
+                .filter(hidden.negate()).map(field -> column + "." + field)
+                .filter(field -> !hidden.test(field) && !ratings(field).isEmpty()).toList();
     }
 
     /** A label in all turns is no judgement, because it also marks the user's turns. */
@@ -68,9 +81,15 @@ final class SampledColumns {
         return 2 * ratings.stream().filter(kind).count() >= ratings.size();
     }
 
+    /** Whether the name of a column, or all its values, are those of ids, dates or addresses. */
+    boolean isMetadata(String column) {
+        return ID.matcher(RatingCell.words(column)).matches() || values(column).findAny().isPresent()
+                && fits(column, value -> value.isString() && METADATA.matcher(value.stringValue().strip()).matches());
+    }
+
     /** The columns with texts that have letters. */
     List<String> withWords() {
-        return all().stream().filter(column -> fits(column, SampledColumns::isText)
+        return all().stream().filter(column -> fits(column, Cells::isText)
                 && values(column).anyMatch(value -> value.stringValue().chars().anyMatch(Character::isLetter)))
                 .toList();
     }
@@ -97,45 +116,5 @@ final class SampledColumns {
 
     private static String words(Row row, String column) {
         return row.fields().path(column).stringValue().strip().replaceAll("\\s+", " ");
-    }
-
-    static boolean isText(JsonNode value) { return value.isString(); }
-
-    /** Texts that belong together, such as the documents for a question. */
-    static boolean isTexts(JsonNode value) {
-        return value.isArray() && value.valueStream().allMatch(JsonNode::isString);
-    }
-
-    /** Whether a value is a text, a list of turns, or an object with a text. */
-    static boolean isSpeech(JsonNode value) {
-        return value.isString() || TurnReader.isDialogue(value) || AnswerText.key(value).isPresent()
-                || isTexts(value) && value.size() <= 1;
-    }
-
-    /** A list of turns, with or without role names. */
-    static boolean isDialogue(JsonNode value) {
-        return TurnReader.isDialogue(value) || isTexts(value) && value.size() > 1;
-    }
-
-    /** A possible prompt. Texts without role names alternate between user and assistant. */
-    static boolean isPrompt(JsonNode value) { return isSpeech(value) || isTexts(value); }
-
-    /** Several answers; can be JSON text in a cell. */
-    static boolean isList(JsonNode value) {
-        return value.isArray() || value.isString() && value.stringValue().stripLeading().startsWith("[");
-    }
-
-    /** A number or truth value; can be text or a list with one element. */
-    static boolean isNumber(JsonNode found) {
-        JsonNode value = BinaryLabel.single(found);
-        if (value.isNumber() || value.isBoolean()) { return true; }
-        return value.isString() && TryParse.number(value.stringValue().strip()).filter(Double::isFinite).isPresent();
-    }
-
-    /** A list of numbers; can be JSON text in a cell. */
-    static boolean isNumbers(JsonNode value) {
-        return value.isArray()
-                ? value.valueStream().allMatch(SampledColumns::isNumber)
-                : value.isString() && value.stringValue().matches("\\s*\\[[^\\[{\"]*]\\s*");
     }
 }

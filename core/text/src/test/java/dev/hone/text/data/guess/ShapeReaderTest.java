@@ -1,4 +1,4 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.RowSamples;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.data.file.Row;
@@ -18,7 +25,7 @@ class ShapeReaderTest {
     /** The samples of a row in short: {@code u:Sky? a:Blue.}, and for labelled data the answers with their numbers. */
     private static String read(DataKind kind, String json) {
         Row row = new Row((ObjectNode) JsonText.MAPPER.readTree(json.replace('\'', '"')), Origin.NOWHERE);
-        Schema schema = new SchemaDetector(List.of(row)).detect(kind, Columns.detected());
+        Schema schema = RowSchemas.of(row, kind);
         Schema marked = schema.withDialogues(DialogueFormat.in(List.of(row), schema.texts()));
         return RowSamples.of(row, marked).stream().map(sample -> kind == DataKind.DEMONSTRATIONS
                 ? sample.best()
@@ -122,7 +129,7 @@ class ShapeReaderTest {
     @CsvSource(delimiter = '§', quoteCharacter = '`', textBlock = """
             PREFERENCES § {'prompt': 'Sky?', 'responses': ['Green.', 'Blue.'], 'points': [1, 2]} § scores=points
             PREFERENCES § {'prompt': 'Sky?', 'responses': [{'text': 'Green.', 'points': 1}, {'text': 'Blue.', 'points': 2}]} § scores=responses.points
-            PREFERENCES § {'prompt': 'Sky?', 'response_a': 'Green.', 'response_b': 'Blue.', 'label': 0} § its values are ambiguous
+            PREFERENCES § {'prompt': 'Sky?', 'response_a': 'Green.', 'response_b': 'Blue.', 'label': 0} § the column label has the unknown value
             PREFERENCES § {'prompt': 'Sky?', 'response_1': 'Green.', 'response_2': 'Blue.', 'strength': -2} § no column identifies the better one
             DEMONSTRATIONS § {'role': 'user', 'content': 'Sky?'} § add a column conversation_id
             DEMONSTRATIONS § {'question': 'Sky?', 'answer': ['Blue.', 'blue']} § found a list of 2 texts, expected one answer

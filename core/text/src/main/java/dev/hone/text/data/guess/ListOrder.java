@@ -1,6 +1,9 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.AnswerText;
+import dev.hone.text.data.Cells;
+import dev.hone.text.data.Part;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
@@ -31,7 +34,7 @@ record ListOrder(SampledColumns columns, String answers) {
                                 + " its text, set --columns best=" + ColumnNames.forShell(name)
                                 + "; otherwise add a column scores with a number for each answer"))
                 .map(found -> "the column " + answers + " has several answers, and " + found + ". If " + answers
-                        + " has the best answer first, remove the other field");
+                        + " has the best answer first, remove the other field, or name it in --ignore_columns");
     }
 
     private List<JsonNode> list(Row row) {
@@ -44,8 +47,8 @@ record ListOrder(SampledColumns columns, String answers) {
         return list.isArray() && list.valueStream().allMatch(ListOrder::isRating);
     }
 
-    private static boolean isRating(JsonNode cell) {
-        return SampledColumns.isNumber(RatingCell.value(cell)) || BinaryLabel.ofRating(cell).isPresent();
+    static boolean isRating(JsonNode cell) {
+        return Cells.isNumber(RatingCell.value(cell)) || BinaryLabel.ofRating(cell).isPresent();
     }
 
     private static boolean judges(String name) {
@@ -68,11 +71,8 @@ record ListOrder(SampledColumns columns, String answers) {
 
     /** The fields inside the answers that look like ratings. */
     private Stream<String> innerRatings() {
-        List<List<JsonNode>> lists = columns.rows().stream().map(this::list).toList();
-        return lists.stream().flatMap(List::stream).flatMap(ListOrder::ratedFields).distinct()
-                .filter(field -> judges(field) || mayRate(field) && lists.stream().anyMatch(
-                        list -> list.stream().map(answer -> Columns.value(answer, field)).distinct().count() > 1))
-                .map(field -> answers + "." + field);
+        return columns.rows().stream().map(this::list).flatMap(List::stream).flatMap(ListOrder::ratedFields).distinct()
+                .filter(ListOrder::mayRate).map(field -> answers + "." + field);
     }
 
     private static Stream<String> ratedFields(JsonNode answer) {
@@ -88,20 +88,10 @@ record ListOrder(SampledColumns columns, String answers) {
     private boolean selects(String column) {
         List<Row> rows = columns.rows().stream().filter(row -> !RatingCell.isMissing(row.fields().path(column)))
                 .toList();
-        List<Integer> places = rows.stream().map(row -> place(row.fields().path(column), list(row))).toList();
+        List<Integer> places = rows.stream().map(row -> Cells.place(row.fields().path(column), list(row))).toList();
         long different = places.stream().distinct().count();
         int[] behind = IntStream.range(0, rows.size()).map(i -> list(rows.get(i)).size() - places.get(i)).toArray();
         boolean counts = different == rows.size() && !mayRate(column) || IntStream.of(behind).allMatch(n -> n == 0);
         return different > 1 && !counts && !places.contains(-1) && IntStream.of(behind).allMatch(n -> n >= 0);
-    }
-
-    /** The index of the answer that a cell names by its index, its text or its letter; -1 for other cells. */
-    static int place(JsonNode cell, List<JsonNode> list) {
-        String text = AnswerText.of(cell).asString("").strip();
-        if (text.matches("\\d{1,9}(\\.0)?")) { return (int) Double.parseDouble(text); }
-        int equal = list.stream().map(answer -> AnswerText.of(answer).asString("").strip()).toList().indexOf(text);
-        if (equal >= 0 && !text.isEmpty()) { return equal; }
-        String letter = ColumnNames.normal(text).replaceFirst("^(model|answer|response)_", "");
-        return letter.matches("[a-z]") ? letter.charAt(0) - 'a' : -1;
     }
 }

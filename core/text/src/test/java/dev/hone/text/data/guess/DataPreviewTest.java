@@ -1,4 +1,4 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

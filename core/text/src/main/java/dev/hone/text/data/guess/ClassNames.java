@@ -1,9 +1,13 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.text.DataException;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Part;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.BinaryLabel;
@@ -235,7 +239,7 @@ public final class ClassNames {
             throw new DataException(
                     "no row has a class in the column " + columns.label() + "; the first: " + problems.getFirst());
         }
-        return new Dataset(samples, all.schema(),
+        return new Dataset(samples, all.mapping(),
                 new Dataset.Skipped(all.skipped().rows() + all.size() - samples.size(), problems));
     }
 

@@ -1,6 +1,9 @@
-package dev.hone.text.data;
+package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.Cells;
+import dev.hone.text.data.Part;
+import dev.hone.text.data.TurnReader;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -12,12 +15,12 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
 
     /** All prompt columns for a known main column, which is included. */
     List<String> around(String certain) {
-        if (!columns.fits(certain, SampledColumns::isSpeech) || columns.fits(certain, TurnReader::isDialogue)
+        if (!columns.fits(certain, Cells::isSpeech) || columns.fits(certain, TurnReader::isDialogue)
                 && columns.values(certain).findAny().isPresent() && !Part.MATERIAL.isNamed(certain)) {
             return List.of(certain); // a dialogue is complete
         }
-        List<String> task = first(Part.TASK, certain, SampledColumns::isText);
-        List<String> asked = first(Part.QUESTION, certain, SampledColumns::isSpeech);
+        List<String> task = first(Part.TASK, certain, Cells::isText);
+        List<String> asked = first(Part.QUESTION, certain, Cells::isSpeech);
         List<String> material = named(Part.MATERIAL, PromptColumns::isMaterial);
         List<String> all = new ArrayList<>();
         Stream.of(task, material, asked).flatMap(List::stream).filter(column -> column.equals(certain)
@@ -28,7 +31,7 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
     }
 
     private static boolean isMaterial(JsonNode value) {
-        return SampledColumns.isText(value) || SampledColumns.isTexts(value) || TurnReader.isDialogue(value);
+        return Cells.isText(value) || Cells.isTexts(value) || TurnReader.isDialogue(value);
     }
 
     /**
@@ -48,7 +51,8 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
 
     private List<String> named(Part part, Predicate<JsonNode> kind) {
         return part.names().stream().flatMap(name -> columns.named(name).stream())
-                .filter(column -> !taken.contains(column) && columns.fits(column, kind)).toList();
+                .filter(column -> !taken.contains(column) && columns.fits(column, kind))
+                .filter(column -> Part.english(column).equals("input") || !columns.isMetadata(column)).toList();
     }
 
     /**
@@ -59,7 +63,8 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
      */
     Optional<String> main(List<String> order, boolean open) {
         return order.stream().flatMap(name -> columns.named(name).stream())
-                .filter(column -> !taken.contains(column) && columns.fits(column, SampledColumns::isPrompt)
+                .filter(column -> !taken.contains(column) && columns.fits(column, Cells::isPrompt)
+                        && !columns.isMetadata(column)
                         && (!open || !Part.MESSAGES.isNamed(column)
                                 || columns.values(column).noneMatch(TurnReader::endsWithReply)))
                 .findFirst();
