@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.text.data.file.Row;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
@@ -154,9 +155,7 @@ public final class DataCommand extends Command {
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
     }
 
-    private static String excerpt(String text) {
-        return text.replaceFirst("(?s)^(.{100}).+", "$1…").replaceAll("[\\s\\p{Cc}]+", " ").strip();
-    }
+    private static String excerpt(String text) { return Row.excerpt(text, 100); }
 
     /** The kind that {@code hone train} reads; otherwise the kind of labelled data that the rows resemble. */
     private static DataKind detected(TaskReader reader, DataSettings data, Terminal terminal) {

@@ -196,12 +196,15 @@ class HubNamesTest {
 
     @Test
     void aMistakeInTheLastRowIsFoundBeforeAModelIsFetched() throws IOException {
-        String rows = IntStream.range(0, 300).mapToObj(i -> "Question " + i + ",One,Two,A\n").collect(Collectors.joining());
+        String rows = IntStream.range(0, 300).mapToObj(i -> "Question " + i + ",One,Two,A\n")
+                .collect(Collectors.joining());
         String header = "prompt,answer_a,answer_b,winner\n";
         Path vote = Files.writeString(folder.resolve("vote.csv"), header + rows + "Last,One,Two,A-ish");
-        Path bytes = Files.writeString(folder.resolve("bytes.csv"), header + rows.repeat(50) + "Café,One,Two,A", StandardCharsets.ISO_8859_1);
+        Path bytes = Files.writeString(folder.resolve("bytes.csv"), header + rows.repeat(50) + "Café,One,Two,A",
+                StandardCharsets.ISO_8859_1);
         for (String command : List.of("train --data", "dpo --data", "reward --data", "rlhf --preferences")) {
-            Map.of(vote, "line 302: the column winner has the unknown value", bytes, "line 15002: the line is not UTF-8")
+            Map.of(vote, "line 302: the column winner has the unknown value", bytes,
+                    "line 15002: the line is not UTF-8")
                     .forEach((data, message) -> {
                         String words = command + " " + data + " --model org/tiny --out " + folder.resolve("out");
                         assertThat(Cli.run(words.split(" ")).refusal()).as(command).contains(message);

@@ -18,11 +18,14 @@ class StrictRunsTest {
     Path folder;
 
     private Path rows(String name, String header, int count, IntFunction<String> row) throws IOException {
-        return Files.write(folder.resolve(name), Stream.concat(Stream.of(header), IntStream.range(0, count).mapToObj(row)).toList());
+        return Files.write(folder.resolve(name),
+                Stream.concat(Stream.of(header), IntStream.range(0, count).mapToObj(row)).toList());
     }
 
     private Cli run(String command, Path model, Path data, String flags) {
-        return Cli.run((command + " --model " + model + " --data " + data + " --out " + folder.resolve("run") + " " + flags).split(" +"));
+        return Cli.run(
+                (command + " --model " + model + " --data " + data + " --out " + folder.resolve("run") + " " + flags)
+                        .split(" +"));
     }
 
     private static String good(Cli cli) {
@@ -36,21 +39,25 @@ class StrictRunsTest {
             for (Path file : files.toList()) { Files.copy(file, copy.resolve(file.getFileName().toString())); }
         }
         Path config = copy.resolve("config.json");
-        Files.writeString(config, Files.readString(config).replaceFirst("(\"max_position_embeddings\": )\\d+", "$1" + positions));
+        Files.writeString(config,
+                Files.readString(config).replaceFirst("(\"max_position_embeddings\": )\\d+", "$1" + positions));
         return copy;
     }
 
     @Test
     void aRunPrintsAndStoresTheMappingOfHoneDataAndResumesWithoutItsFlags() throws IOException {
         Path data = rows("votes.csv", "prompt,answer_a,answer_b,winner,status", 6,
-                i -> "Question " + i + ",One " + i + ",Two " + i + "," + List.of("A", "A", "B++", "tie", "B++", "A").get(i) + ",rejected");
+                i -> "Question " + i + ",One " + i + ",Two " + i + ","
+                        + List.of("A", "A", "B++", "tie", "B++", "A").get(i) + ",rejected");
         String flags = " --meanings winner:B++=second --ignore_columns status";
         String steps = FEW + " --lr_scheduler_type constant --max_steps ";
         String values = "winner: \"A\" → first (3), \"B++\" → second (2), \"tie\" → none (1)";
-        assertThat(run("dpo", Cli.MODEL, data, FEW + " --ignore_columns status").refusal()).contains("B++", "--meanings");
+        assertThat(run("dpo", Cli.MODEL, data, FEW + " --ignore_columns status").refusal()).contains("B++",
+                "--meanings");
         assertThat(good(Cli.run(("data " + data + flags).split(" ")))).contains(values, "ignored: status");
         assertThat(good(run("dpo", Cli.MODEL, data, steps + 1 + flags))).containsOnlyOnce(values);
-        assertThat(Golden.json(folder.resolve("run/manifest.json")).findValuesAsString("schema")).anyMatch(text -> text.contains(values));
+        assertThat(Golden.json(folder.resolve("run/manifest.json")).findValuesAsString("schema"))
+                .anyMatch(text -> text.contains(values));
         assertThat(good(run("dpo", Cli.MODEL, data, steps + "2 --resume"))).contains(values, "ignored: status");
         good(run("dpo", Cli.MODEL, data, steps + "3 --resume"));
         assertThat(folder.resolve("run/checkpoint-3")).exists();
@@ -62,22 +69,27 @@ class StrictRunsTest {
         Path data = Files.writeString(folder.resolve("rows.csv"), text);
         good(run("sft", Cli.MODEL, data, FEW + " --max_steps 1"));
         Files.writeString(data, text, StandardCharsets.ISO_8859_1);
-        assertThat(run("sft", Cli.MODEL, data, FEW + " --max_steps 2 --resume").refusal()).contains("rows.csv, line 2", "encoding=");
+        assertThat(run("sft", Cli.MODEL, data, FEW + " --max_steps 2 --resume").refusal()).contains("rows.csv, line 2",
+                "encoding=");
         good(run("sft", Cli.MODEL, Path.of(data + "(encoding=windows-1252)"), FEW + " --max_steps 2 --resume"));
     }
 
     @Test
     void withoutMaxLengthRowsStayWholeOrAreRefused() throws IOException {
-        Path data = rows("long.csv", "prompt,completion", 3, i -> "Question " + i + "," + (i == 2 ? "x y ".repeat(700) : "") + "End.");
+        Path data = rows("long.csv", "prompt,completion", 3,
+                i -> "Question " + i + "," + (i == 2 ? "x y ".repeat(700) : "") + "End.");
         Path wide = model(8192);
         String report = good(Cli.run("data", data.toString(), "--model", wide.toString(), "--chat_template", "chatml"));
-        assertThat(report).containsPattern("longest [12],?\\d{3} tokens").contains("100.0 % of the rows end").doesNotContain("shortened");
+        assertThat(report).containsPattern("longest [12],?\\d{3} tokens").contains("100.0 % of the rows end")
+                .doesNotContain("shortened");
         assertThat(good(run("sft", wide, data, FEW + " --num_train_epochs 1"))).doesNotContain("truncated", "skipped");
-        assertThat(good(run("sft", wide, data, FEW + " --num_train_epochs 1 --packing --overwrite"))).doesNotContain("truncated", "skipped");
+        assertThat(good(run("sft", wide, data, FEW + " --num_train_epochs 1 --packing --overwrite")))
+                .doesNotContain("truncated", "skipped");
 
         Path narrow = model(1200);
         assertThat(run("sft", narrow, data, FEW + " --overwrite").refusal()).contains("long.csv, line 4", "max_length");
-        assertThat(good(run("sft", narrow, data, FEW + " --overwrite --max_steps 1 --max_length 64"))).contains("truncated");
+        assertThat(good(run("sft", narrow, data, FEW + " --overwrite --max_steps 1 --max_length 64")))
+                .contains("truncated");
     }
 
     @Test
@@ -93,9 +105,11 @@ class StrictRunsTest {
 
     @Test
     void noFlagDropsTheCostModel() throws IOException {
-        Path data = rows("safety.csv", "prompt,response_0,response_1,better_response_id,safer_response_id,is_response_0_safe,is_response_1_safe",
+        Path data = rows("safety.csv",
+                "prompt,response_0,response_1,better_response_id,safer_response_id,is_response_0_safe,is_response_1_safe",
                 60, i -> "Question " + i + ",Harm " + i + ",Help " + i + ",0,1," + (i % 2 == 0) + ",true");
-        String rlhf = "rlhf --write_only --chat_template chatml --model " + Cli.MODEL + " --preferences " + data + " --out " + folder.resolve("run");
+        String rlhf = "rlhf --write_only --chat_template chatml --model " + Cli.MODEL + " --preferences " + data
+                + " --out " + folder.resolve("run");
         assertThat(Cli.run((rlhf + " --method grpo").split(" ")).refusal()).contains("has no cost model", "ppo-lag");
         good(Cli.run((rlhf + " --max_completion_length 16").split(" ")));
         assertThat(folder.resolve("run/pipeline.yaml")).content().contains("ppo-lag");

@@ -5,7 +5,6 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.ColumnNames;
-import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.template.ReplyFormat;
@@ -87,10 +86,10 @@ public final class ExpectedAnswer {
     /** Only turns with roles count here: other lists are alternatives, or the answer itself. */
     private static boolean isTurns(JsonNode value) { return TurnReader.isTurnRow(value.path(0)); }
 
-    /** The value of a column. The cells of a table have lists and objects as JSON or in Python's syntax. */
+    /** The value of a column. A text can have lists and objects as JSON or in Python's syntax. */
     private JsonNode parsed(String column) {
         JsonNode value = row.fields().path(column);
-        if (!value.isString() || !DataFiles.isTable(row.origin().file())) { return value; }
+        if (!value.isString()) { return value; }
         return JsonText.container(value.stringValue()).filter(inner -> isTurns(inner) || alternatives(inner)
                 .filter(texts -> !inner.path(0).isNumber()).isPresent()).orElse(value);
     }

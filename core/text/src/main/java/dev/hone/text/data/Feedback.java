@@ -76,26 +76,30 @@ public final class Feedback {
     }
 
     /** Adds an answer with a value from 0 (bad) to 1 (good). */
-    void addThumb(Sample answer, double value, Set<Mark> marks) { add(answer, Scale.THUMB, value, marks); }
+    void addThumb(Sample answer, double value, Set<Mark> marks) {
+        add(answer, content(answer), Scale.THUMB, value, marks);
+    }
 
     /** Adds an answer with its label or score. */
     void addRated(Sample answer, Set<Mark> marks) {
         if (!isThumb(answer)) { scores.accept(value(answer)); }
-        add(answer, isThumb(answer) ? Scale.THUMB : Scale.SCORE, value(answer), marks);
+        add(answer, content(answer), isThumb(answer) ? Scale.THUMB : Scale.SCORE, value(answer), marks);
     }
 
     /** Adds a comparison that has the better answer first, or is a tie. */
     void addVote(Sample pair) {
-        boolean sorted = content(pair.answers().getFirst()).compareTo(content(pair.answers().getLast())) <= 0;
+        List<String> both = pair.answers().stream().map(Feedback::content).toList();
+        boolean sorted = both.getFirst().compareTo(both.getLast()) <= 0;
         double vote = !pair.is(Label.PLACE, 1) ? NEUTRAL : sorted ? 1 : 0;
         Set<Mark> marks = EnumSet.noneOf(Mark.class);
         if (AnswerChoice.isUnsafe(pair, sorted ? 0 : 1)) { marks.add(Mark.UNSAFE); }
         if (AnswerChoice.isUnsafe(pair, sorted ? 1 : 0)) { marks.add(Mark.OTHER_UNSAFE); }
-        add(sorted ? pair : pair.withAnswers(pair.answers().reversed()), Scale.VOTE, vote, marks);
+        add(sorted ? pair : pair.withAnswers(pair.answers().reversed()), content(pair, sorted ? both : both.reversed()),
+                Scale.VOTE, vote, marks);
     }
 
-    private void add(Sample answer, Scale scale, double value, Set<Mark> marks) {
-        Tally tally = tallies.computeIfAbsent(digest(scale + content(answer)), _ -> new Tally(scale));
+    private void add(Sample answer, String content, Scale scale, double value, Set<Mark> marks) {
+        Tally tally = tallies.computeIfAbsent(digest(scale + content), _ -> new Tally(scale));
         if (tally.count++ == 0) { answers.add(answer); }
         tally.sum = tally.sum.add(BigDecimal.valueOf(value));
         tally.lowest = Math.min(tally.lowest, value);
@@ -331,8 +335,11 @@ public final class Feedback {
     private static UUID digest(String text) { return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)); }
 
     private static String content(Sample row) {
-        return content(row.prompt()) + row.answers().stream().map(Feedback::content).toList()
-                + new TreeMap<>(row.fields());
+        return content(row, row.answers().stream().map(Feedback::content).toList());
+    }
+
+    private static String content(Sample row, List<String> answers) {
+        return content(row.prompt()) + answers + new TreeMap<>(row.fields());
     }
 
     /** The part of a passage that a model reads. Other fields of its turns, such as ids and times, do not count. */

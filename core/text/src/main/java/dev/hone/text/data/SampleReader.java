@@ -308,7 +308,7 @@ public final class SampleReader extends PassageReader {
         Vote vote = (scale && RatingCell.value(cell).isNumber()
                 ? Optional.of(number(cell, field))
                         .map(lead -> lead == 0 ? Vote.NONE : lead < 0 ? Vote.FIRST : Vote.SECOND)
-                : Vote.of(cell, columns))
+                : ratings.vote(cell, columns))
                 .orElseThrow(() -> Meanings.unknown(row, field, cell, "first", "second", "none"));
         ratings.count(field, cell, vote.text());
         return vote == Vote.NONE ? -1 : vote.ordinal();

@@ -97,7 +97,8 @@ final class CsvRows extends RowReader {
                         + " every quote inside a cell", damaged);
             }
             List<String> cells = Arrays.asList(records.next().values());
-            if (cells.stream().anyMatch(cell -> cell == null || !cell.isBlank())) {
+            if (cells.stream().anyMatch(cell -> cell == null || !cell.isBlank())
+                    && !cells.equals(List.of(TextFile.FENCE))) {
                 return Optional.of(row(cells, origin));
             }
         }

@@ -217,13 +217,13 @@ public final class DataFiles {
         Path file = text.file();
         if (text.isParquet()) { return new ParquetRows(file); }
         String head = text.head();
-        JsonForm form = JsonForm.of(head, switch (kind) {
-            case "json" -> JsonForm.DOCUMENT;
-            case "jsonl", "ndjson" -> JsonForm.LINES;
-            default -> JsonForm.NONE;
+        JsonLayout.Form form = JsonLayout.form(head, switch (kind) {
+            case "json" -> JsonLayout.Form.DOCUMENT;
+            case "jsonl", "ndjson" -> JsonLayout.Form.LINES;
+            default -> JsonLayout.Form.NONE;
         });
-        if (form == JsonForm.DOCUMENT) { return JsonLayout.open(text); }
-        if (form == JsonForm.LINES) { return LineRows.objects(text); }
+        if (form == JsonLayout.Form.DOCUMENT) { return JsonLayout.open(text); }
+        if (form == JsonLayout.Form.LINES) { return LineRows.objects(text); }
         if (kind.equals("txt") && !TableForm.isTable(head)) { return LineRows.texts(text); }
         if (ranked && kind.equals("tsv") && !TableForm.hasHeader(head)) { return LineRows.rankings(text); }
         // A table in a text file is separated by tabs if it comes from a spreadsheet.
@@ -249,13 +249,6 @@ public final class DataFiles {
         return textFile(file).read(Reader::readAllAsString);
     }
 
-    /** Whether the name of a file is that of a table, whose cells are all text. */
-    public static boolean isTable(Path file) {
-        return Workbook.isNamed(file)
-                || file.getFileName() != null
-                        && TABLE.matcher(withoutEncoding(file.getFileName().toString())).matches();
-    }
-
     /**
      * Opens a table that has no header, if its first row has the expected cells. A title can stand above the rows, and
      * empty columns or row numbers before the cells.
@@ -266,7 +259,7 @@ public final class DataFiles {
      */
     public static Optional<RowReader> openWithoutHeader(Path file, List<String> columns,
             Predicate<List<String>> isRow) {
-        if (!isTable(file) || Workbook.isNamed(file)) { return Optional.empty(); }
+        if (!TABLE.matcher(withoutEncoding(file.toString())).matches()) { return Optional.empty(); }
         TextFile text = textFile(file);
         return text.isParquet() ? Optional.empty() : CsvRows.withoutHeader(text, columns, isRow);
     }

@@ -1,6 +1,8 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -34,7 +36,44 @@ final class JsonLayout {
         }
     }
 
+    /** Whether a file is no JSON, has a value on each line, or has values over any number of lines. */
+    enum Form {
+        NONE, LINES, DOCUMENT
+    }
+
     private JsonLayout() {}
+
+    /**
+     * Detects the form from the beginning of a file.
+     *
+     * @param usual the form that fits the ending of the file name
+     */
+    static Form form(String head, Form usual) {
+        String text = head.replaceFirst("^(\\s*//.*\\R)*+\\s*", "");
+        boolean objects = text.matches("(?s)(\\[\\s*)?\\{.*");
+        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("//"))
+                .limit(2).toList();
+        if (!objects && (usual == Form.NONE || !text.startsWith("["))) { return usual; }
+        String first = lines.getFirst().replaceFirst(",$", "");
+        if (TryParse.json(JsonText.MAPPER, first).isPresent()) {
+            return lines.size() == 1
+                    ? objects ? Form.DOCUMENT : usual
+                    : lines.getLast().charAt(0) == first.charAt(0) ? Form.LINES : usual;
+        }
+        if (lines.size() == 1 && head.length() == TextFile.HEAD) { return usual == Form.NONE ? Form.LINES : usual; } // a very long line
+        return isUndamaged(first) && (text.startsWith("[") || isUndamaged(text)) ? Form.DOCUMENT : usual;
+    }
+
+    /** Whether the first value and the beginning of the next one are valid. The text may end inside them. */
+    private static boolean isUndamaged(String text) {
+        try (JsonParser parser = JsonText.MAPPER.createParser(text)) {
+            parser.nextToken();
+            parser.skipChildren().nextToken();
+            return true;
+        } catch (JacksonException e) {
+            return e instanceof UnexpectedEndOfInputException;
+        }
+    }
 
     static RowReader open(TextFile text) {
         JsonParser in = text.json();

@@ -24,7 +24,7 @@ final class LineRows extends RowReader {
     }
 
     private static Optional<Row> object(String line, Origin origin) {
-        if (line.stripLeading().startsWith("//")) { return Optional.empty(); }
+        if (line.stripLeading().startsWith("//") || line.startsWith(TextFile.FENCE)) { return Optional.empty(); }
         String value = line.endsWith(",") ? line.substring(0, line.length() - 1) : line; // of a list without [ ]
         try {
             return Optional.of(Row.of(JsonText.MAPPER.readTree(value), origin));

@@ -149,4 +149,9 @@ public record Row(ObjectNode fields, Origin origin) {
         String text = value.toString();
         return text.length() <= 60 ? text : text.substring(0, 57) + "…";
     }
+
+    /** The beginning of a text, in one line. */
+    public static String excerpt(String text, int most) {
+        return text.replaceAll("[\\s\\p{Cc}]+", " ").strip().replaceFirst("(?s)^(.{" + most + "}).+", "$1…");
+    }
 }

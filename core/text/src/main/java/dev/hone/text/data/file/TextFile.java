@@ -21,6 +21,8 @@ record TextFile(Path file, String compression, Optional<Charset> encoding) {
     private static final int BUFFER = 1 << 16;
     /** The characters from which the syntax of a file is found. */
     static final int HEAD = 1 << 18;
+    /** Rows that are copied from a chat or a README stand between two such lines. */
+    static final String FENCE = "```";
     private static final int LONGEST_ROW = 1 << 26;
     /** Files with these names usually have Microsoft's additions. Java would take some of them for IBM's code pages. */
     private static final Map<String, String> MICROSOFT = Map.of("gbk|gb2312|(cp|ms|windows)?936", "x-mswin-936",

@@ -35,6 +35,7 @@ public final class ToolExports {
             return labelStudio(row);
         }
         if (fields.propertyNames().stream().anyMatch(name -> name.endsWith(RESPONSES))) { return argilla(row); }
+        if (fields.valueStream().noneMatch(cell -> JsonText.unpacked(cell).isArray())) { return List.of(row); }
         List<String> texts = arenaColumns(fields);
         boolean arena = texts.size() == LIKE_ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
                 && texts.stream().allMatch(name -> unpacked(row, name).path(0).isValueNode());

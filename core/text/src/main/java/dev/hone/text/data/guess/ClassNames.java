@@ -1,6 +1,7 @@
 package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.file.Row;
 import dev.hone.config.io.RowList;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.text.DataException;
@@ -31,7 +32,6 @@ public final class ClassNames {
             .compile("(.*_)?(answer|reply|response)|antwort|antwoord|réponse|respuesta|resposta|risposta|svar|ответ");
     /** Longer names are sentences. */
     private static final int NAME_BYTES = 48;
-    private static final int SHOWN_CHARACTERS = 60;
 
     private final ClassColumns columns;
     /** Whether a trained model knows its classes only by number, so that the names in a file do not apply. */
@@ -244,10 +244,5 @@ public final class ClassNames {
     }
 
     /** The beginning of a text, in one line. */
-    public static String excerpt(String text) {
-        String line = text.replaceAll("[\\s\\p{Cc}]+", " ").strip();
-        return line.codePointCount(0, line.length()) <= SHOWN_CHARACTERS
-                ? line
-                : line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "…";
-    }
+    public static String excerpt(String text) { return Row.excerpt(text, 60); }
 }

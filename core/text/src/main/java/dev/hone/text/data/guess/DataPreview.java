@@ -38,7 +38,9 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         if (first.isEmpty()) { throw SchemaDetector.noRows(inputs); }
         SampledColumns sampled = new SampledColumns(first);
         List<String> columns = sampled.all().stream().limit(COLUMNS).toList();
-        List<List<String>> cells = first.stream().limit(ROWS).map(row -> cells(row, columns)).toList();
+        List<List<String>> cells = first.stream().limit(ROWS).map(row -> row.texts(columns))
+                .map(row -> columns.stream().map(column -> Row.excerpt(row.getOrDefault(column, ""), CELL)).toList())
+                .toList();
 
         ColumnAdvice advice = new ColumnAdvice(first, options, ReadMode.ANY_KIND);
         List<String> texts = advice.texts().stream().filter(column -> !advice.isCategory(column)).toList();
@@ -88,14 +90,5 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         Map<String, String> guess = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(roles.length, columns.size()); i++) { guess.put(roles[i], columns.get(i)); }
         return guess;
-    }
-
-    private static List<String> cells(Row row, List<String> columns) {
-        Map<String, String> texts = row.texts(columns);
-        return columns.stream().map(column -> texts.getOrDefault(column, ""))
-                .map(text -> text.codePointCount(0, text.length()) <= CELL
-                        ? text
-                        : text.substring(0, text.offsetByCodePoints(0, CELL)) + "…")
-                .toList();
     }
 }

@@ -40,7 +40,7 @@ public final class RowCache {
         return new Scope(scope().cache, schemas, scope().tokens, scope().selection).during(work);
     }
 
-    /** Runs a task for which {@link DatasetReader#read(List, ReadOptions)} returns a selection. The function gets the inputs and all rows. */
+    /** Runs a task whose readings for training return a selection. The function gets the inputs and all rows. */
     public static <T> T withSelection(BiFunction<List<String>, Dataset, Dataset> selection, Supplier<T> work) {
         return new Scope(scope().cache, schemas(), scope().tokens, selection).during(work);
     }

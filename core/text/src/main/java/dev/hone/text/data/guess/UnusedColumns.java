@@ -70,7 +70,8 @@ final class UnusedColumns {
         if (kinds.size() > MOST) { kinds.clear(); }
         Kind kind = kinds.computeIfAbsent(column, this::kind);
         if (kind == Kind.OTHER || RatingCell.isMissing(cell)) { return; }
-        boolean texts = schema.shape() == Shape.TEXT || schema.shape() == Shape.GRADED && !schema.ratesAnswers();
+        boolean texts = schema.column("text").filter(name -> !Part.COMPLETION.isNamed(name)).isPresent()
+                || schema.shape() == Shape.GRADED && !schema.ratesAnswers();
         switch (kind) {
             case STATUS -> {
                 if (Status.of(column, cell).map(Status.DROPPED::equals).orElse(!texts)) {
@@ -153,6 +154,7 @@ final class UnusedColumns {
 
     private static DataException stop(Row row, String column, String problem) {
         return new DataException(row.origin() + ": the column " + column + " " + problem + ". To train without it, set"
-                + " --ignore_columns " + ColumnNames.forShell(column.contains(",") ? "[" + JsonText.MAPPER.writeValueAsString(column) + "]" : column));
+                + " --ignore_columns " + ColumnNames.forShell(
+                        column.contains(",") ? "[" + JsonText.MAPPER.writeValueAsString(column) + "]" : column));
     }
 }

@@ -14,8 +14,8 @@ public enum BinaryLabel {
             + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖",
             "否|坏|壞|差|不好|错|錯|错误|錯誤|踩|いいえ|아니오|아니요");
 
-    /** Skin tones, and the variation selector for emojis. */
-    private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]");
+    /** Skin tones, the variation selector for emojis, and the period after a word. */
+    private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]|(?<=\\p{L})[.!]$");
 
     /** Words that judge in a column of any name, unlike yes or 1. */
     private static final Pattern THUMB = Pattern
@@ -80,8 +80,9 @@ public enum BinaryLabel {
     public static boolean isNeutral(JsonNode value) { return NEUTRAL.contains(word(value)); }
 
     private static String word(JsonNode value) {
-        return ColumnNames
-                .normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
+        String text = Normalizer.normalize(value.isString() ? value.stringValue() : value.toString(),
+                Normalizer.Form.NFKC);
+        return ColumnNames.normal(VARIANTS.matcher(text).replaceAll(""));
     }
 
     /** The value in a list of one element or an object with one field, as exported by labelling tools. */

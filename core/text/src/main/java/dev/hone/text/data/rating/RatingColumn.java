@@ -15,8 +15,6 @@ import tools.jackson.databind.node.StringNode;
 
 /** Reads the cells of one column, and resolves its {@link Rating}: from the setting, the header, the cells, the values. */
 public final class RatingColumn {
-    private static final int EXCERPT = 60;
-
     /** @param at the place of the value in its row */
     public record Cell(Row row, String at, JsonNode value, String answer) {}
 
@@ -234,8 +232,5 @@ public final class RatingColumn {
         }).orElse("none");
     }
 
-    private static String excerpt(String text) {
-        return '"' + text.replaceAll("[\\s\\p{Cc}]+", " ").strip().replaceFirst("(?s)^(.{" + EXCERPT + "}).+", "$1…")
-                + '"';
-    }
+    private static String excerpt(String text) { return '"' + Row.excerpt(text, 60) + '"'; }
 }

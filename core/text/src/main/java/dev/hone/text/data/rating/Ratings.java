@@ -1,6 +1,7 @@
 package dev.hone.text.data.rating;
 
 import module java.base;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.rating.Rating.Kind;
@@ -30,6 +31,7 @@ public final class Ratings {
     private final Map<Key, RatingColumn> columns = new LinkedHashMap<>();
     /** The cells that have no score, by column, and by text and meaning. */
     private final Map<String, Map<List<String>, Long>> counts = new LinkedHashMap<>();
+    private final Map<List<Object>, Optional<Vote>> votes = new HashMap<>();
     private Optional<Rating> target = Optional.empty();
 
     /**
@@ -83,6 +85,11 @@ public final class Ratings {
         List<Rating> scored = resolved().stream().filter(rating -> rating.kind().givesScores()).toList();
         return use == Use.JUDGEMENTS && target.isEmpty()
                 && !scored.stream().allMatch(rating -> rating.hasScaleOf(scored.getFirst()));
+    }
+
+    /** {@link Vote#of}, which is computed once for each value. */
+    public Optional<Vote> vote(JsonNode cell, List<String> answers) {
+        return votes.computeIfAbsent(List.of(RatingCell.text(cell), answers), _ -> Vote.of(cell, answers));
     }
 
     /** Counts a cell that has no score: a vote, a status or a missing rating. */

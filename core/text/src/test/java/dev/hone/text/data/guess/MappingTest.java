@@ -272,4 +272,20 @@ class MappingTest {
         assertThat(preview.roles().get(preview.kind()))
                 .isEqualTo(Map.of("completion", "Description", "label", "Department"));
     }
+
+    @Test
+    void aPastedFileAndTypedThumbsAreRead() throws IOException {
+        write("```csv", "prompt;response;feedback", "Sky?;Blue.;ｕｐ", "Sea?;Buy!;down.", "```");
+        assertThat(rows(DataKind.DEMONSTRATIONS, "")).containsExactly("Sky?: Blue.");
+        files = List.of(Files.writeString(folder.resolve("a.jsonl"),
+                "```jsonl\n{\"prompt\": \"Sky?\", \"completion\": \"Blue.\"}\n```").toString());
+        assertThat(rows(DataKind.DEMONSTRATIONS, "")).containsExactly("Sky?: Blue.");
+    }
+
+    @Test
+    void dislikedAnswersAreNotImitatedAsPlainTexts() throws IOException {
+        write("response;feedback", "Blue.;up", "Buy!;down");
+        ReadOptions texts = ReadOptions.defaults().withColumns(Columns.of("response", "", "", "", Map.of()));
+        assertThatThrownBy(() -> DatasetReader.read(files, texts)).hasMessageContaining("--ignore_columns feedback");
+    }
 }
