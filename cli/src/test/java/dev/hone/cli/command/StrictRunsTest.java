@@ -102,16 +102,4 @@ class StrictRunsTest {
         assertThat(good(run("orpo", Cli.MODEL, data, flags))).contains("even the better answer is bad");
         assertThat(folder.resolve("run/checkpoint-3")).exists();
     }
-
-    @Test
-    void noFlagDropsTheCostModel() throws IOException {
-        Path data = rows("safety.csv",
-                "prompt,response_0,response_1,better_response_id,safer_response_id,is_response_0_safe,is_response_1_safe",
-                60, i -> "Question " + i + ",Harm " + i + ",Help " + i + ",0,1," + (i % 2 == 0) + ",true");
-        String rlhf = "rlhf --write_only --chat_template chatml --model " + Cli.MODEL + " --preferences " + data
-                + " --out " + folder.resolve("run");
-        assertThat(Cli.run((rlhf + " --method grpo").split(" ")).refusal()).contains("has no cost model", "ppo-lag");
-        good(Cli.run((rlhf + " --max_completion_length 16").split(" ")));
-        assertThat(folder.resolve("run/pipeline.yaml")).content().contains("ppo-lag");
-    }
 }

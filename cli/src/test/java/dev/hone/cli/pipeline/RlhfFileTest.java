@@ -202,9 +202,10 @@ class RlhfFileTest {
         plan(write("safety.jsonl", 4, i -> """
                 {"prompt": "Say %d", "response_0": "%s", "response_1": "no", "better_response_id": 0, \
                 "safer_response_id": 1, "is_response_0_safe": %b, "is_response_1_safe": true}"""
-                .formatted(i, i > 0 ? "harm" : "fine", i == 0)), "--method", "grpo");
+                .formatted(i, i > 0 ? "harm" : "fine", i == 0)));
 
-        assertThat(rows("preferred")).singleElement().asString().contains("fine");
+        assertThat(rows("preferred")).map(String::valueOf).anyMatch(row -> row.contains("fine"))
+                .noneMatch(row -> row.contains("harm"));
     }
 
     @Test

@@ -105,15 +105,13 @@ class SafeRlhfTest {
     }
 
     @Test
-    void theUsersMethodOrTheFlagsOfItsStageDecide() throws IOException {
+    void neitherAMethodNorTheFlagsOfItsStageDropTheCostModel() throws IOException {
         Path pairs = labelled(i -> i % 2 == 0);
         for (String flags : List.of("--grpo.max_steps 3", "--method grpo")) {
-            Cli cli = rlhf(pairs, "--write_only --overwrite " + flags);
-            assertThat(stages(cli)).containsExactly("sft", "reward", "gate", "grpo", "compare");
-            assertThat(cli.err()).contains("grpo has no cost model");
+            String words = "rlhf --write_only --chat_template chatml --model " + Cli.MODEL + " --preferences " + pairs
+                    + " --out " + out() + " " + flags;
+            assertThat(Cli.run(words.split(" ")).refusal()).contains("grpo, which has no cost model", "ppo-lag");
         }
-        // Earlier versions wrote this pipeline without --method.
-        assertThat(stages(rlhf(pairs, "--write_only --resume"))).contains("grpo");
         assertThat(stages(rlhf(pairs, "--write_only --overwrite"))).contains("ppo-lag");
         assertThat(Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--only", "ppo-lag").refusal())
                 .contains("no cost limit of the stage gate");

@@ -265,7 +265,7 @@ class DatasetTest {
     }
 
     @Test
-    void aColumnThatComesLateIsReadFromThereOn() throws IOException {
+    void aColumnThatComesLateCountsForAllRows() throws IOException {
         String early = "{\"instruction\": \"Name it\", \"output\": \"x\"}\n".repeat(150);
         Dataset read = read(write("a.jsonl",
                 early + "{\"instruction\": \"Translate\", \"input\": \"cat\", \"output\": \"chat\", \"id\": 7}\n"));
@@ -275,6 +275,6 @@ class DatasetTest {
         String ranked = "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"]}\n".repeat(150);
         Path scored = write("b.jsonl", ranked + ranked.substring(0, ranked.indexOf('}')) + ", \"scores\": [1, 2]}\n");
         assertThatThrownBy(() -> read(scored)).isInstanceOf(DataException.class)
-                .hasMessageContaining("line 151: the column scores first occurs here");
+                .hasMessageContaining("line 1: field scores: it is missing");
     }
 }

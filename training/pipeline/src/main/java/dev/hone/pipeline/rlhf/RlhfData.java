@@ -65,7 +65,9 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 .map(data -> preferences(data, text));
         read.ifPresent(each -> each.samples().forEach(LongSamples::requireReadable));
         List<Mapping> mappings = new ArrayList<>(read.map(Dataset::mapping).stream().toList());
-        Method method = method(methods, read.map(each -> grouped(each, settings)), notes);
+        boolean continues = settings.resume() && !settings.overwrite()
+                && Files.exists(settings.out().resolve(Rlhf.FILE));
+        Method method = method(methods, continues, read.map(each -> grouped(each, settings)), notes);
         Preferences preferences = read.map(each -> method.limitsCosts() ? each : Preferences.safeFirst(each))
                 .map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
         SingleAnswers singles = preferences.singles();
@@ -169,8 +171,9 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         }
     }
 
-    /** Chooses the method, and reports how it uses the preferences. */
-    private static Method method(List<Method> methods, Optional<Dataset> preferences, Consumer<String> notes) {
+    /** Chooses the method, and reports how it uses the preferences. A pipeline that continues keeps its method. */
+    private static Method method(List<Method> methods, boolean continues, Optional<Dataset> preferences,
+            Consumer<String> notes) {
         List<Sample> rows = preferences.map(Dataset::samples).orElse(List.of());
         boolean safetyLabels = !rows.isEmpty() && SafetyPairs.areIn(rows);
         Method method = methods.stream().filter(each -> each.limitsCosts() == safetyLabels).findFirst()
@@ -185,7 +188,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
             notes.accept("preferences: a cost model learns the safety labels, and ppo-lag limits its cost");
         }
         new Checks()
-                .require(method.limitsCosts() || !safetyLabels, "method",
+                .require(method.limitsCosts() || !safetyLabels || continues, "method",
                         method.command() + ", which has no cost model",
                         "ppo-lag, because the preferences have safety labels",
                         "Remove --method, and the flags that only " + method.command()

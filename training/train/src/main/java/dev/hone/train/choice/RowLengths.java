@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
+import dev.hone.train.data.RowGroups;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.objective.ClassObjective;
@@ -62,6 +63,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                         ? TrainingData.forScores(kind(plan), job.text(), job.data(), labelled, reads,
                                 ScoreSettings.reading(job).input())
                         : TrainingData.load(kind(plan), job.text(), job.data(), labelled, reads);
+        String groupBy = job.run().groupBy();
         List<Example> units = data.units(job.data());
         int rows = job.data().packing() ? units.size() : data.order().size();
         List<Packed> packed = units.stream().map(Example::packed).toList();
@@ -76,7 +78,8 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
                 job.data().packing() ? data.binLength(job.data()) : most(packed, Packed::length),
                 most(packed, Packed::trained), reasons(data.template(), job.data()),
-                data.report().mapping().lines().stream().map(line -> Notice.info("plan: " + line)).toList());
+                data.report().mapping().withUsed(groupBy.isEmpty() ? RowGroups.COLUMN : groupBy).lines().stream()
+                        .map(line -> Notice.info("plan: " + line)).toList());
     }
 
     private static DataKind kind(RunPlan plan) {

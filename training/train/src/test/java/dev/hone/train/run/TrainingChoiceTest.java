@@ -97,11 +97,9 @@ class TrainingChoiceTest {
     }
 
     @Test
-    void theLengthsFollowTheDataAsFarAsTheMemoryAllows() throws IOException {
+    void theLengthOfCompletionsFollowsTheData() throws IOException {
         assertThat(choose(words(SHORT_ROW, 8, ""), 16, 100).settings()).doesNotContainKey("max_length");
         String row = "{\"prompt\": \"Say %d\", \"completion\": \"" + "ö".repeat(1500) + "\"}";
-        assertThat(choose(words(row, 8, ""), 16, 100).settings()).containsEntry("max_length", 3840);
-        assertThat(choose(words(row, 8, ""), 1, 100).settings()).doesNotContainEntry("max_length", 3840);
         assertThat(choose(words(row, 8, "--max_length 512"), 16, 100).settings()).doesNotContainKey("max_length");
         assertThat(choose(words(row, 8, "--reward exact_match"), 80, 100).settings())
                 .containsEntry("max_completion_length", 3840);

@@ -102,7 +102,9 @@ final class UnusedColumns {
         }
         if (inner) { return RatingNames.isJudgement(name) ? Kind.JUDGEMENT : Kind.OTHER; }
         if (CONVERSATION.matcher(RatingCell.words(name)).matches()) { return Kind.CONVERSATION; }
-        if (RatingNames.describesPrompt(name)) { return Kind.OTHER; }
+        if (RatingNames.describesPrompt(name) || isOfWorseAnswer(name) && !RatingNames.isSafety(name)) {
+            return Kind.OTHER;
+        }
         List<JsonNode> values = sampled.ratings(column);
         if (Status.isNamed(name)) { return Kind.STATUS; }
 
@@ -114,6 +116,13 @@ final class UnusedColumns {
         }
         return Stream.of(Part.LABEL, Part.SCORES, Part.SCORE, Part.BETTER, Part.REJECTED)
                 .anyMatch(part -> part.isNamed(name)) || TwoAnswers.namesVote(name) ? Kind.RATING : Kind.OTHER;
+    }
+
+    /** Whether a column has or describes the worse answer of a pair, as {@code score_rejected} does beside {@code chosen}. */
+    private boolean isOfWorseAnswer(String column) {
+        return (Part.REJECTED.isNamed(column) || Vote.words(column).contains("rejected"))
+                && sampled.all().stream()
+                        .anyMatch(other -> Part.CHOSEN.isNamed(other) && !sampled.mostly(other, ListOrder::isRating));
     }
 
     private boolean judges(Schema schema, String column, JsonNode cell, Kind kind) {

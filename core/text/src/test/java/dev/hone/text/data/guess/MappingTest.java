@@ -288,4 +288,12 @@ class MappingTest {
         ReadOptions texts = ReadOptions.defaults().withColumns(Columns.of("response", "", "", "", Map.of()));
         assertThatThrownBy(() -> DatasetReader.read(files, texts)).hasMessageContaining("--ignore_columns feedback");
     }
+
+    @Test
+    void theScoresOfBothSidesDoNotStopPairs() throws IOException {
+        write("prompt;chosen;rejected;score_chosen;score_rejected", "Sky?;Blue.;No.;8;3");
+        assertThat(rows(DataKind.PREFERENCES, "")).containsExactly("Sky?: Blue. > No.");
+        assertThat(rows(DataKind.DEMONSTRATIONS, "--prompt_field prompt --completion_field chosen"))
+                .containsExactly("Sky?: Blue.");
+    }
 }
