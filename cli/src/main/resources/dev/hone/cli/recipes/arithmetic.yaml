@@ -6,7 +6,7 @@ model: HuggingFaceTB/SmolLM2-135M # a base model, as in the original
 chat_template: none
 max_completion_length: 4
 temperature: 1
-reward: numeric_match(last_number=true) # otherwise the model learns to repeat the task, which has the right value
+reward: numeric_match(last_number=true)
 logging_steps: 1
 stages:
   - command: grpo

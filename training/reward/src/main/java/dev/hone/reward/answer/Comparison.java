@@ -180,6 +180,10 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         if (!names.isEmpty()) { return expressions(found, expected); }
         Quantity one = found.at(point(0));
         Quantity two = expected.at(point(0));
+        // A repeated task is no result. A root or a multiple of pi is more exact than its decimals.
+        if (expected.isNumeral() && !found.isNumeral() && (one instanceof Quantity.Exact || two.whole().isPresent())) {
+            return Equality.DIFFERENT;
+        }
         if (isNear(one, two)) { return Equality.SAME; }
         // 50 % can be written as 50
         boolean share = found.ofPercent().isPresent() != expected.ofPercent().isPresent()

@@ -25,6 +25,22 @@ sealed interface Term {
         };
     }
 
+    /** Whether it only writes a number, such as -2, 75 %, 3/4, 1 1/2 or 3 million. 17 + 25 and 84 / 2 are tasks. */
+    default boolean isNumeral() {
+        if (!(this instanceof Operation(String operator, List<Term> parts))) { return this instanceof Number; }
+        return switch (operator) {
+            case "negative", "%" -> parts.getFirst().isNumeral();
+            case "/" -> parts.stream().allMatch(Term::isNumeral) && at(_ -> Quantity.NONE).whole().isEmpty();
+            case "+" -> parts.getFirst() instanceof Number(Quantity whole) && whole.whole().isPresent()
+                    && parts.getLast().isNumeral()
+                    && (parts.getLast() instanceof Operation last && last.operator().equals("/"));
+            case "*" -> parts.getFirst().isNumeral() && parts.getLast() instanceof Operation last
+                    && last.operator().equals("^") && last.isNumeral();
+            case "^" -> parts.getFirst().equals(of(10)) && parts.getLast().isNumeral();
+            default -> false;
+        };
+    }
+
     /** The value without its percent sign. */
     default Optional<Term> ofPercent() {
         return this instanceof Operation(String operator, List<Term> arguments) && operator.equals("%")

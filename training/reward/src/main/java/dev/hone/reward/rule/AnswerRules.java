@@ -85,8 +85,7 @@ public final class AnswerRules {
             double relativeTolerance,
             @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole answer.")
             String tag,
-            @Setting(value = "false", doc = "Read only the last number in digits. Without this, the formula 17 - 15"
-                    + " equals 2, and a policy can learn to repeat its task.")
+            @Setting(value = "false", doc = "Read only the last number in digits, and no marked answer or formula.")
             boolean lastNumber) implements RewardFunction {
         public NumericMatch(String fact, double tolerance, double relativeTolerance, String tag) {
             this(fact, tolerance, relativeTolerance, tag, false);

@@ -15,7 +15,7 @@ class NumericMatchTest {
     @ParameterizedTest
     @ValueSource(strings = {"42", "It is 41, no: 42.", "6 times 7.\n#### 42", "so \\boxed{42} of 100",
             "\\boxed{\\text{about }42}",
-            "The answer is 42. I checked 3 times.", "Answer: $42.00 in 5 days", "84/2", "\\frac{84}{2}", "**42**",
+            "The answer is 42. I checked 3 times.", "Answer: $42.00 in 5 days", "17 + 25 = 42", "4.2 \\times 10^1", "**42**",
             "x = 42", "the answer is: 42", "\\boxed{7} or \\boxed{42}", "open: \\boxed{42", "42\u00a0%", "4.2e1",
             "(42)", "\\$42"})
     void isFound(String completion) { assertThat(Rule.score("numeric_match", completion, "42")).isEqualTo(1); }
@@ -60,6 +60,14 @@ class NumericMatchTest {
         assertThat(Rule.score("numeric_match(tag=answer)", "42", "42")).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"What is 17 + 25?|42", "\\boxed{25 + 17}|42", "x = 6 * 7|42", "84/2|42",
+            "\\frac{84}{2}|42", "It is 17 - 15|2", "\\boxed{\\sqrt{16}}|4", "0.5 + 0.25|0.75", "1/2 + 1/4|3/4",
+            "The answer is 20 + 22 m|42"})
+    void anUncomputedTaskIsNoAnswerToANumber(String completion, String number) {
+        assertThat(Rule.score("numeric_match", completion, number)).isZero();
+    }
+
     @Test
     void aRowWithoutReferenceIsUnusable() {
         assertThat(Rule.of("numeric_match").score(Rule.input("42")))
@@ -73,7 +81,6 @@ class NumericMatchTest {
     @Test
     void theLastNumberDoesNotAcceptTheTaskAsItsResult() {
         String rule = "numeric_match(last_number=true)";
-        assertThat(Rule.score("numeric_match", "It is 17 - 15", "2")).isEqualTo(1);
         for (String wrong : List.of("It is 17 - 15", "17-15", "\\boxed{17 - 15}", "4 -2 is -2", "two")) {
             assertThat(Rule.score(rule, wrong, "2")).as(wrong).isZero();
         }
