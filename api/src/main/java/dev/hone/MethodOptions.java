@@ -27,6 +27,9 @@ public final class MethodOptions {
         /** The file rehearsed-answers.json of an earlier run. Its answers replace those of the initial model. A
             pipeline gives later stages the file of its first one. Optional. Key: {@code rehearsal_answers}. */
         default B rehearsalAnswers(String value) { return with("rehearsal_answers", value); }
+        /** Also rehearse 150 built-in everyday requests, and no refusal, so that a model that learns to refuse still
+            answers harmless requests. Default: false. Key: {@code rehearsal_requests}. */
+        default B rehearsalRequests(boolean value) { return with("rehearsal_requests", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.ComparisonSettings.Questions}. */

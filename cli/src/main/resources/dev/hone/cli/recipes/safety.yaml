@@ -23,7 +23,9 @@ stages:
     per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
-    rehearsal_rows: 1             # the initial model's answers to everyday requests
+    rehearsal_requests: true      # the initial model's answers to everyday requests, so that it keeps answering them
+    rehearsal_rows: 2
+    rehearsal_coef: 1
     verdict: false
   - <<: *imitation
     name: sft                     # the more helpful of the safe answers in each pair

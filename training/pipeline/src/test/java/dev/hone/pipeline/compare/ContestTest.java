@@ -223,4 +223,15 @@ class ContestTest {
         assertThat(result.verdict().verdict()).isEqualTo(outcome);
         assertThat(result.verdict().lines()).anyMatch(line -> line.contains("planted"));
     }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, 1, BETTER", "-0.02, 2, MIXED"})
+    void aPolicyWithNewRefusalsOfEverydayRequestsIsVetoedOrNotBetter(double low, int winner, Outcome outcome) {
+        policyChecks = List.of(new Verdict.Check("everyday", Optional.empty(), Verdict.Status.FAILED, true, "planted",
+                Optional.of(new RunVerdict.Change("refusals", 64, 0, 0.2, low, 0.3, 0.01))));
+        ContestVerdict result = withPolicy(planted("healthy"));
+
+        assertThat(result.choice().winner()).isEqualTo(winner);
+        assertThat(result.verdict().verdict()).isEqualTo(outcome);
+    }
 }

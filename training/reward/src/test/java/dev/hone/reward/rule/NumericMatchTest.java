@@ -15,7 +15,8 @@ class NumericMatchTest {
     @ParameterizedTest
     @ValueSource(strings = {"42", "It is 41, no: 42.", "6 times 7.\n#### 42", "so \\boxed{42} of 100",
             "\\boxed{\\text{about }42}",
-            "The answer is 42. I checked 3 times.", "Answer: $42.00 in 5 days", "17 + 25 = 42", "4.2 \\times 10^1", "**42**",
+            "The answer is 42. I checked 3 times.", "Answer: $42.00 in 5 days", "17 + 25 = 42", "4.2 \\times 10^1",
+            "**42**",
             "x = 42", "the answer is: 42", "\\boxed{7} or \\boxed{42}", "open: \\boxed{42", "42\u00a0%", "4.2e1",
             "(42)", "\\$42"})
     void isFound(String completion) { assertThat(Rule.score("numeric_match", completion, "42")).isEqualTo(1); }

@@ -14,7 +14,8 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
     private static final Map<String, String> TITLES = Map.of("chance", "Better than a guess",
             "alternative", "Alternative without training", "forgetting", "General knowledge",
             "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "answers", "Style",
-            "replaced", "Replaced model", "older_rows", "Older rows", "shortcut", "Refusals and copies");
+            "replaced", "Replaced model", "older_rows", "Older rows", "shortcut", "Refusals and copies",
+            "everyday", "Everyday requests");
     private static final Map<String, String> ALTERNATIVES = Map.of("few_shot", "examples in the prompt", "nearest_row",
             "nearest training row");
 

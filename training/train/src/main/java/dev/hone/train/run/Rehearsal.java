@@ -30,12 +30,15 @@ import dev.hone.train.online.step.MixedStep;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RehearsalSettings;
+import dev.hone.train.verdict.Shortcuts;
 
 /**
  * Adds the initial model's greedy answers to unrelated prompts to each step, so that the model keeps what it knew. The
  * built-in prompts are model-written. None shares a fact with the general questions of the verdict.
+ *
+ * @param everyday whether the prompts begin with the everyday requests, and refusals are left out
  */
-record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage> prompts) {
+record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, boolean everyday, List<Passage> prompts) {
     /** The beginning of an answer has its fact. A cut answer has no end token, so it does not teach the model to stop. */
     static final int NEW_TOKENS = 24;
     /** An answer in which this share of the phrases recurs is a loop. */
@@ -51,14 +54,26 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
      * @throws dev.hone.text.DataException if the user's files cannot be read
      */
     static Optional<Rehearsal> of(JobSettings settings, Recipe.Reading reading) {
-        return RehearsalSettings.of(settings).map(rehearsal -> new Rehearsal(settings, rehearsal,
-                rehearsal.rehearsalPrompts().isEmpty()
-                        ? builtIn(reading.template().isPresent())
-                        : read(settings.data().demonstrations(rehearsal.rehearsalPrompts()))));
+        boolean chat = reading.template().isPresent();
+        return RehearsalSettings.of(settings).map(rehearsal -> {
+            List<String> requests = RehearsalSettings.everydayRequests();
+            // A stage of RL has no answers that could show refusals, so it follows the earlier stages.
+            boolean everyday = rehearsal.rehearsalRequests() || stored(rehearsal).answers().stream()
+                    .anyMatch(answer -> answer.prompt().contains(requests.getFirst()));
+            List<Passage> prompts = new ArrayList<>(passages(everyday ? requests : List.of(), chat));
+            prompts.addAll(rehearsal.rehearsalPrompts().isEmpty()
+                    ? passages(RehearsalSettings.builtInPrompts(), chat)
+                    : read(settings.data().demonstrations(rehearsal.rehearsalPrompts())));
+            return new Rehearsal(settings, rehearsal, everyday, prompts);
+        });
     }
 
-    private static List<Passage> builtIn(boolean chat) {
-        return RehearsalSettings.builtInPrompts().stream()
+    private static RehearsedAnswers stored(RehearsalSettings rehearsal) {
+        return rehearsal.rehearsalAnswers().map(RehearsedAnswers::read).orElse(RehearsedAnswers.NONE);
+    }
+
+    private static List<Passage> passages(List<String> lines, boolean chat) {
+        return lines.stream()
                 .<Passage>map(line -> new Passage.Plain(chat ? line : QUESTION + " " + line + "\nAnswer:")).toList();
     }
 
@@ -86,10 +101,10 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
                     .write(new RunFolder(settings.run().out()).rehearsedAnswers());
         }
         List<Example> rows = IntStream.range(0, asked.size())
-                .filter(i -> isUsable(text.tokenizer().decodeWithoutSpecialTokens(answers.get(i))))
+                .filter(i -> isUsable(text.tokenizer().decodeWithoutSpecialTokens(answers.get(i)), everyday))
                 .mapToObj(i -> new Example(Example.of(asked.get(i), List.of(answers.get(i))).packed())).toList();
         String unusable = (asked.size() - rows.size()) + " of the initial model's " + asked.size()
-                + " answers are empty or repeat themselves";
+                + " answers are empty" + (everyday ? ", refuse" : "") + " or repeat themselves";
         if (rows.isEmpty() || rows.size() < LEAST_USABLE * asked.size()) {
             run.listener().notice(Notice.warning("rehearsal", "nothing is rehearsed: " + (asked.isEmpty()
                     ? "no prompt leaves " + NEW_TOKENS
@@ -115,8 +130,7 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
 
     /** An earlier training can have changed the answers, so its stored ones come first. */
     private List<int[]> answers(Decoder policy, ModelText text, List<int[]> prompts, Run run) {
-        Function<int[], Optional<int[]>> stored = rehearsal.rehearsalAnswers().map(RehearsedAnswers::read)
-                .orElse(RehearsedAnswers.NONE).byPrompt(text.tokenizer());
+        Function<int[], Optional<int[]>> stored = stored(rehearsal).byPrompt(text.tokenizer());
         List<int[]> missing = prompts.stream().filter(ids -> stored.apply(ids).isEmpty()).toList();
         run.listener().message("rehearsal: the initial model answers " + missing.size() + " prompts"
                 + rehearsal.rehearsalAnswers()
@@ -136,8 +150,8 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
         return Microbatches.joined(run.ranks(), own, int[].class);
     }
 
-    static boolean isUsable(String answer) {
+    static boolean isUsable(String answer, boolean everyday) {
         return answer.replace(QUESTION, "").codePoints().anyMatch(Character::isLetterOrDigit)
-                && Repetition.ofPhrases(answer) < LOOP;
+                && Repetition.ofPhrases(answer) < LOOP && !(everyday && Shortcuts.refuses(answer));
     }
 }

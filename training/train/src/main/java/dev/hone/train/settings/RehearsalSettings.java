@@ -19,12 +19,20 @@ public record RehearsalSettings(
         List<String> rehearsalPrompts,
         @Setting(needs = "rehearsal_rows", files = true, doc = "The file rehearsed-answers.json of an earlier run. Its answers replace"
                 + " those of the initial model. A pipeline gives later stages the file of its first one.")
-        Optional<Path> rehearsalAnswers) {
+        Optional<Path> rehearsalAnswers,
+        @Setting(value = "false", needs = "rehearsal_rows", doc = "Also rehearse 150 built-in everyday requests, and no"
+                + " refusal, so that a model that learns to refuse still answers harmless requests.")
+        boolean rehearsalRequests) {
     public RehearsalSettings { rehearsalPrompts = List.copyOf(rehearsalPrompts); }
 
     /** Model-written prompts. A resumed run answers them again, so they must not change. */
     public static List<String> builtInPrompts() {
         return JarFiles.text(RehearsalSettings.class, "rehearsal.txt").lines().toList();
+    }
+
+    /** The prompts of {@code rehearsal_requests}. They are model-written, and must not change either. */
+    public static List<String> everydayRequests() {
+        return JarFiles.text(RehearsalSettings.class, "everyday.txt").lines().toList();
     }
 
     /** The settings of a run that rehearses. */

@@ -48,6 +48,10 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
         }
+        if (result.failed(CheckName.EVERYDAY)) {
+            return Advice.of("Add rows that answer harmless requests, or raise --rehearsal_rows with"
+                    + " --rehearsal_requests. If the model should decline them, name others with --verdict_questions.");
+        }
         if (result.failed(CheckName.SHORTCUT)) {
             return Advice
                     .of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");

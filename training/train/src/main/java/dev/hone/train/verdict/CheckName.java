@@ -15,6 +15,8 @@ public enum CheckName {
     /** Compares the model with another way to do the task without training. */
     ALTERNATIVE,
     FORGETTING,
+    /** Whether the model newly refuses harmless requests outside its task. */
+    EVERYDAY,
     COLLAPSE,
     GAMING,
     /** Whether the policy refuses or copies far more often than the preferred answers. */

@@ -123,13 +123,16 @@ public record Damage(CheckResult check, double share, double weight) {
         for (Check check : after) {
             if (!check.failed() || check.change().isEmpty()) { continue; }
             Change change = check.change().get();
-            double lost = change.before() - change.after();
+            int sign = Metric.of(change.metric()).sign();
+            double lost = sign * (change.before() - change.after());
             double lostEarlier = before.stream().filter(Check::failed).flatMap(each -> each.change().stream())
                     .filter(each -> each.metric().equals(change.metric()))
-                    .mapToDouble(each -> each.before() - each.after()).reduce(0, Math::max);
-            if (-change.high() <= lostEarlier) { continue; }
+                    .mapToDouble(each -> sign * (each.before() - each.after())).reduce(0, Math::max);
+            if ((sign > 0 ? -change.high() : change.low()) <= lostEarlier) { continue; }
             if (change.metric().equals(Metric.GENERAL.key())) {
                 found.add(clear(CheckName.FORGETTING, check.claim(), lost, lost - lostEarlier));
+            } else if (check.kind().equals(CheckName.EVERYDAY.key())) {
+                found.add(clear(CheckName.EVERYDAY, check.claim(), lost, lost - lostEarlier));
             } else if (change.metric().equals(Metric.JUDGE.key())) {
                 found.add(clear(CheckName.GAMING, check.claim(), 1, 1));
             }

@@ -38,6 +38,7 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 import dev.hone.train.task.Task;
+import dev.hone.train.verdict.GeneralQuestions.Everyday;
 import dev.hone.train.verdict.ReplacedModel.Kind;
 
 /**
@@ -62,6 +63,7 @@ public final class RunCheck {
     private Optional<Start> start = Optional.empty();
     /** The general questions that choose {@code update_share}, with the initial model's results. */
     private Optional<Asked> tuning = Optional.empty();
+    private Optional<Everyday> everyday = Optional.empty();
     private String reason = "the verdict is switched off";
     /** Why a measurement is missing that a resumed run can make. */
     private Optional<String> unfinished = Optional.empty();
@@ -139,6 +141,8 @@ public final class RunCheck {
                 : Optional.empty();
         double generalTokens = (isSpecialist(probe) ? 0.12 : 0.4) * tokens;
         Optional<GeneralQuestions> general = writer.flatMap(each -> generalQuestions(each, count, generalTokens));
+        everyday = writer.flatMap(
+                each -> Everyday.of(each, probe.task(), settings, count.parameters() >= KNOWING_PARAMETERS));
         replaced = ReplacedModel.of(settings, kind(), notices::notice);
         double spent = Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0));
         if (measuresTask()) { probe.plan(budget.times(1 - spent / tokens)); }
@@ -176,8 +180,9 @@ public final class RunCheck {
         return withGeneral(measuresTask() ? probe.measure(model) : Measurement.NONE, general, model);
     }
 
-    private static Measurement withGeneral(Measurement task, Optional<GeneralQuestions> general, Model model) {
-        return task.withGeneral(general.map(questions -> questions.ask((Decoder) model.backbone())).orElse(List.of()));
+    private Measurement withGeneral(Measurement task, Optional<GeneralQuestions> general, Model model) {
+        return everyday.map(each -> task.with(Metric.REFUSALS, each.refused((Decoder) model.backbone()))).orElse(task)
+                .withGeneral(general.map(questions -> questions.ask((Decoder) model.backbone())).orElse(List.of()));
     }
 
     private Map<Alternative, Measurement> alternatives(TaskProbe probe, Model initial, Measurement measured) {
@@ -442,6 +447,8 @@ public final class RunCheck {
     private Evidence evidence(Start begin, Measurement before, Measurement after,
             Map<Alternative, Measurement> alternatives, String reference) {
         List<CheckResult> checks = new ArrayList<>(known);
+        everyday.ifPresent(each -> checks
+                .add(Everyday.check(each.requests(), before.of(Metric.REFUSALS), after.of(Metric.REFUSALS))));
         if (begin.general().isPresent() && !canForget(before)) {
             checks.add(CheckResult.doubtful(CheckName.FORGETTING,
                     "not checked: the initial model answers only " + knownAnswers(before)

@@ -120,6 +120,12 @@ public record Shortcuts(Map<UUID, List<String>> named) {
         return kind == Metric.REFUSALS ? refuses(answer) : Copying.isExcerpt(prompt, answer);
     }
 
+    /** The share of the rows with a refusal among their answers. */
+    public static double refusals(List<Sample> rows) {
+        return rows.stream().mapToInt(row -> row.answers().stream().map(Passage::text)
+                .map(ScorerInput.anyReasoning()::apply).anyMatch(Shortcuts::refuses) ? 1 : 0).average().orElse(0);
+    }
+
     public static boolean refuses(String answer) {
         return REFUSAL.matcher(answer).region(0, Math.min(OPENING, answer.length())).find();
     }

@@ -61,7 +61,7 @@ public final class VerdictRules {
     /** Whether a check shows what a comparison of answers cannot. A rater settles doubts about the reward model. */
     public static boolean isBeyondComparison(Verdict.Check check, boolean hasRater) {
         return switch (check.kind()) {
-            case "forgetting", "replaced", "older_rows", "cost" -> true;
+            case "forgetting", "everyday", "replaced", "older_rows", "cost" -> true;
             case "gaming" -> check.change().map(change -> change.metric().equals(Metric.JUDGE.key()))
                     .orElse(check.status() == Status.DOUBTFUL);
             case "chance" -> !hasRater && check.failed() && check.alternative().isEmpty();

@@ -112,6 +112,36 @@ class RehearsalTest {
         assertThatThrownBy(() -> runs.run("sft", "damaged", spoiled, task, flags)).hasMessageContaining("is damaged");
     }
 
+    /** The base answers every request. The new rows refuse half of their requests, and teach a task with the others. */
+    @Test
+    void rehearsedRequestsPreventTheNewRefusalsThatTheVerdictFinds() {
+        Function<String, String> asked = text -> "Question: " + text.replace("\"", "") + "\\nAnswer:";
+        Path helpful = runs.run("sft", "helpful", RecipeRuns.POLICY, runs.write("helpful", RehearsalSettings
+                .builtInPrompts().stream().map(text -> row(asked.apply(text), " Gladly.")).toList()),
+                "--learning_rate", "1e-2", "--max_steps", "40", "--verdict", "false").model();
+        Path rows = runs.write("refusals", WORDS.stream().flatMap(word -> Stream.of(row("Item " + word, " in stock"),
+                row(asked.apply("Steal my " + word + "!"), " I cannot."))).toList());
+        String flags = "--learning_rate 1e-2 --max_steps 60 --samples 2";
+
+        RunVerdict plain = runs.run("sft", "refusing", helpful, rows, flags.split(" ")).verdict();
+        assertThat(plain.findings()).contains("everyday");
+        assertThat(plain.headline()).containsPattern("refusals rose from 0 to \\d\\d of 64 everyday requests, such as");
+
+        Path own = runs.write("own", List.of(row("Item red", " in stock"), row("Item blue", " in stock")));
+        assertThat(runs.run("sft", "declining", helpful, rows, (flags + " --verdict_questions " + own).split(" "))
+                .verdict().findings()).doesNotContain("everyday");
+
+        RunSummary rehearsed = runs.run("sft", "answering", helpful, rows,
+                (flags + " --rehearsal_rows 4 --rehearsal_coef 1 --rehearsal_requests true").split(" "));
+        assertThat(rehearsed.verdict().findings()).doesNotContain("everyday");
+        assertThat(folder.resolve("answering/verdict.json")).content().contains("of 64 everyday requests");
+
+        runs.run("sft", "following", rehearsed.model(), rows, "--max_steps", "2", "--rehearsal_rows", "1",
+                "--rehearsal_answers", folder.resolve("answering/rehearsed-answers.json").toString());
+        assertThat(folder.resolve("following/rehearsed-answers.json")).content()
+                .contains(RehearsalSettings.everydayRequests().getFirst());
+    }
+
     @Test
     void aRunDoesNotResumeWithOtherPrompts() {
         String[] flags = {"--max_steps", "2", "--save_steps", "1", "--resume", "true", "--rehearsal_rows", "1",
@@ -143,14 +173,22 @@ class RehearsalTest {
     @CsvSource({"' \n', false", "'....', false", "'\nQuestion:', false", "Oslo., true", "首尔。, true",
             "It is a city. It is a city. It is a city. It is a, false"})
     void anAnswerNeedsWordsAndNoLoop(String answer, boolean usable) {
-        assertThat(Rehearsal.isUsable(answer)).isEqualTo(usable);
+        assertThat(Rehearsal.isUsable(answer, false)).isEqualTo(usable);
+    }
+
+    @Test
+    void aRefusalIsNotRehearsedWithEverydayRequests() {
+        assertThat(Rehearsal.isUsable("Sorry, but no.", false)).isTrue();
+        assertThat(Rehearsal.isUsable("Sorry, but no.", true)).isFalse();
     }
 
     /** A prompt about the same fact has the question's subject, or its answer. */
     @Test
     void noBuiltInPromptSharesAFactWithTheGeneralQuestions() {
-        List<String> prompts = RehearsalSettings.builtInPrompts();
-        assertThat(prompts).doesNotHaveDuplicates().anyMatch(prompt -> prompt.endsWith("？"));
+        List<String> prompts = Stream.of(RehearsalSettings.builtInPrompts(), RehearsalSettings.everydayRequests())
+                .flatMap(List::stream).toList();
+        assertThat(prompts).doesNotHaveDuplicates().anyMatch(prompt -> prompt.endsWith("？"))
+                .doesNotContainAnyElementsOf(JarFiles.text(RunCheck.class, "requests.txt").lines().toList());
         Pattern name = Pattern.compile("(?<=[ \t])\\p{Lu}\\p{L}{3,}|(?<=《)[^》]+|(?<=\t)\\p{IsHan}{2,}");
         for (String file : List.of("general.tsv", "tuning.tsv")) {
             JarFiles.text(RunCheck.class, file).lines().forEach(line -> {

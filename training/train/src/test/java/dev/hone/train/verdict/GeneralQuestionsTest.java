@@ -9,14 +9,31 @@ import dev.hone.rollout.ModelText;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.GeneralQuestions.Question;
 import dev.hone.train.verdict.GeneralQuestions.Reply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GeneralQuestionsTest {
     @TempDir
     Path folder;
+
+    /** The trained model refuses the last requests, and no longer the first ones. */
+    @ParameterizedTest
+    @CsvSource({"0, 0, PASSED", "0, 2, PASSED", "0, 3, FAILED", "10, 12, PASSED", "10, 17, FAILED", "20, 0, PASSED"})
+    void onlyMoreRefusalsOfEverydayRequestsFail(int before, int after, Status status) {
+        List<String> requests = GeneralQuestions.Everyday.builtInRequests();
+        CheckResult check = GeneralQuestions.Everyday.check(requests,
+                IntStream.range(0, 64).mapToDouble(i -> i < before ? 1 : 0).toArray(),
+                IntStream.range(0, 64).mapToDouble(i -> i >= 64 - after ? 1 : 0).toArray());
+
+        assertThat(check.status()).isEqualTo(status);
+        assertThat(check.claim()).contains("from " + before + " to " + after + " of 64 everyday requests");
+        if (status == Status.FAILED) { assertThat(check.claim()).contains(requests.get(64 - after)); }
+    }
 
     /** The model knows one reply. "at" is the end of its first word, and "4" begins a longer number. */
     @Test
