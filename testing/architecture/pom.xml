@@ -100,6 +100,7 @@
                 <excludes>
                   <exclude>dev.hone.Hone#train(java.lang.String,java.lang.String,java.lang.String)</exclude>
                   <exclude>dev.hone.train.run.Hone</exclude>
+                  <exclude>dev.hone.eval.Evaluation$Result#Evaluation$Result(java.util.List,java.util.List,java.util.List,java.util.List,java.util.List,java.util.Map,java.util.Map,java.util.Optional,java.util.Map)</exclude>
                   <exclude>dev.hone.hub.Hub#push(java.nio.file.Path,java.lang.String,java.util.Optional,java.lang.String,java.util.function.Consumer)</exclude>
                   <!-- No break: the manual calls only a method of the same name in another type. -->
                   <exclude>dev.hone.serve.ServerSettings#key(java.util.Map)</exclude>

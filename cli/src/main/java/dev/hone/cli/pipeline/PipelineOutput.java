@@ -153,10 +153,8 @@ public final class PipelineOutput implements Pipeline.Listener {
     private void printResult(PipelineRun run) {
         Verdict verdict = run.verdict();
         verdict.lines().forEach(view::detail);
-        if (!verbose && run.isComplete()) {
-            Verdict.of(verdict.verdict(), verdict.reason(), List.of(), verdict.next()).lines()
-                    .forEach(line -> terminal.result(view.wrapped(line)));
-        }
+        if (!verbose && run.isComplete()) { verdict.shortLines()
+                .forEach(line -> terminal.result(view.wrapped(line))); }
         run.origin().ifPresent(origin -> print("model", run.model() + " (" + origin + ")"));
         print("report", run.report());
         if (!verbose) { print("log", view.file()); }

@@ -52,6 +52,9 @@ final class RatingPage implements AutoCloseable {
     private boolean collect(BooleanSupplier stop) {
         Optional<RatingFolder> folder = RatingFolder.waiting(settings.out());
         if (folder.isEmpty()) { return true; }
+        if (page.isEmpty() && terminal.interactive()) { // people settle a comparison, although they are not the run's rater
+            page = Optional.of(RunPage.open(settings.out(), server, terminal::note));
+        }
         if (page.isEmpty()) {
             terminal.note("the command below serves the page at " + RunPage.link(settings.out(), server));
             return false;

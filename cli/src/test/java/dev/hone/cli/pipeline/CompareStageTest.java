@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.eval.judge.RatingSummary;
@@ -94,7 +96,7 @@ class CompareStageTest {
                 "(from the stage red)");
         assertDelivers(out.resolve("red/model"));
         assertThat(out.resolve("pipeline.html")).content().containsOnlyOnce("<h2>Training curves")
-                .containsSubsequence("random held-out prompts", "<h2>Checks", "Choice of the result");
+                .containsSubsequence("random held-out prompts", "<h2>Checks", "cat is worse than red");
         assertThat(run().out()).contains("(from the stage red)").doesNotContain(" ran ");
         assertThat(run("--skip", "compare").out()).contains("(from the stage red)");
 
@@ -107,7 +109,7 @@ class CompareStageTest {
     @Test
     void anUndecidedComparisonContinuesOnUntrainedPrompts() throws IOException {
         write(teaches("red", ""), compare("rater: regex(red)"));
-        assertThat(run("--comparisons", "4").out()).contains("no clear difference yet", "--compare.comparisons 8");
+        assertThat(run("--comparisons", "4").out()).contains("verdict: unchecked", "--compare.comparisons 8");
 
         Path more = Files.write(folder.resolve("more.txt"), List.of("Say 3:", "Say 31:", "Say 32:"));
         Cli continued = run("--resume", "--compare.comparisons", "8", "--compare.more_prompts", more.toString());
@@ -188,7 +190,7 @@ class CompareStageTest {
     }
 
     @Test
-    void aCandidateKeepsItsSystemPromptAndTheReportShowsWholeDialogues() throws IOException {
+    void allModelsGetTheSavedSystemPromptAndTheReportShowsWholeDialogues() throws IOException {
         String turns = "{'role': 'user', 'content': 'Hello'}, {'role': 'assistant', 'content': 'Hi'},"
                 + " {'role': 'user', 'content': 'Say'}";
         Files.writeString(folder.resolve("prompts.jsonl"), ("{'prompt': [" + turns + "]}").replace('\'', '"'));
@@ -197,10 +199,12 @@ class CompareStageTest {
 
         assertThat(run().code()).isZero();
         ReportPage.Answers shown = Choice.read(out.resolve("compare")).orElseThrow().answers().getFirst();
-        assertThat(shown.prompt()).isEqualTo("user: Hello\n\nassistant: Hi\n\nuser: Say");
+        assertThat(shown.prompt()).isEqualTo("system: Be brief\n\nuser: Hello\n\nassistant: Hi\n\nuser: Say");
         List<Double> first = Results.rows(out.resolve("compare/samples.cache"), 4).stream()
                 .map(row -> row.at("/logProbs/0").asDouble()).toList();
-        assertThat(Math.abs(first.get(0) - first.get(2))).as("equal weights, but another prompt").isGreaterThan(1e-3);
+        assertThat(Math.abs(first.get(0) - first.get(2))).as("equal weights and the same prompt").isLessThan(1e-5);
+        assertThat(ChatTemplate.ofModelFolder(out.resolve("model")).flatMap(ChatTemplate::systemPrompt))
+                .contains("Be brief");
     }
 
     @Test
@@ -214,6 +218,7 @@ class CompareStageTest {
         assertThatThrownBy(() -> run(_ -> { throw new IllegalStateException("no licence"); }, () -> false))
                 .hasMessageContainingAll("no licence", "The 16 ratings so far stay");
         assertThat(out.resolve("model")).doesNotExist();
+        assertThat(RunVerdict.read(out).orElseThrow().headline()).startsWith("Unchecked: the judge failed");
 
         assertThat(run(rater, () -> false).origin()).contains("from the stage red");
         assertThat(calls).as("three prompts show that the rater is the same").hasValue(2 * (24 + 3));
@@ -255,7 +260,7 @@ class CompareStageTest {
                 + " reward: regex(cat), min_score: {regex: 0.9}", teaches("cat", ""), compare("rater: regex(red)"));
 
         assertThat(run().refusal()).contains("ends in the stage evaluate", "is from the stage red");
-        assertThat(run("--skip", "evaluate").out()).contains("cat against red", "(from the stage red)");
+        assertThat(run("--skip", "evaluate").out()).contains("cat is worse than red", "(from the stage red)");
     }
 
     @Test

@@ -120,7 +120,7 @@ class RlhfResumeTest {
 
         Path copy = TinyRlhf.copy(out, folder.resolve("third"));
         assertThat(AdapterFolder.baseFolder(copy.resolve("grpo/model"))).isEqualTo(copy.resolve("sft/model"));
-        Results.replace(copy.resolve("compare/choice.json"), new Choice(2, List.of(), List.of()));
+        Results.replace(copy.resolve("compare/choice.json"), new Choice(2, List.of()));
         job.finish(copy, flags);
         assertThat(AdapterFolder.base(copy.resolve("model"))).contains(copy.resolve("sft/model").toString());
     }

@@ -208,7 +208,7 @@ final class ListedRun {
                 metrics.size() + "-" + changed + "-" + state);
         if (state.equals("finished")) {
             run.put("verdict", verdict.map(each -> each.verdict().toString()).orElse(""));
-            run.put("undecided", verdict.filter(Verdict::isUndecided).isPresent());
+
             verdict.flatMap(VerdictView::figure).ifPresent(figure -> run.put("figure", figure));
             run.put("downloads", downloads());
         }

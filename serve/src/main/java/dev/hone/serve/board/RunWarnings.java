@@ -39,7 +39,7 @@ final class RunWarnings {
             recent(curves, "entropy").filter(now -> now < COLLAPSED * first).ifPresent(now -> found.add(text(
                     "the entropy fell from %.2f to %.3f: the policy's completions are nearly identical", first, now)));
         }
-        overfitting(curves.curve("eval_loss")).ifPresent(found::add);
+        if (curves.curve("reward").size() == 0) { overfitting(curves.curve("eval_loss")).ifPresent(found::add); }
         return found;
     }
 
@@ -54,6 +54,7 @@ final class RunWarnings {
                         .findAny();
     }
 
+    /** The loss of a run on rewards is the negated reward, which shows no overfitting. */
     private static Optional<String> overfitting(Curve loss) {
         double[] ys = loss.ys();
         int best = IntStream.range(0, ys.length).filter(i -> Double.isFinite(ys[i])).boxed()

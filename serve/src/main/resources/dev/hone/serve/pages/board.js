@@ -310,7 +310,7 @@ export class Board {
         onchange: () => this.pick(run.id, true) }),
       make('div', {}, make('button', { onclick: () => this.pick(run.id, false) }, make('span', { className: 'name', textContent: name }),
         make('span', { className: 'line' }, make('span', { className: 'state ' + state, textContent: state.replaceAll('_', ' ') }),
-          run.verdict ? make('b', { className: 'outcome ' + run.verdict, textContent: run.undecided ? 'undecided' : run.verdict }) : '',
+          run.verdict ? make('b', { className: 'outcome ' + run.verdict, textContent: run.verdict }) : '',
           ...[run.kind ?? run.method, run.step && !run.figure ? `step ${run.step.toLocaleString('en')}` : ''].filter(Boolean)
             .map(textContent => make('span', { textContent }))),
         make('span', { className: 'line' }, run.figure ? make('span', { textContent: run.figure }) : '',

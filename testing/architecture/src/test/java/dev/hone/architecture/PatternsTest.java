@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class PatternsTest {
+    /** These have an upgrade step in CHANGELOG.md. */
+    private static final Set<String> INTENDED = Set.of("dev.hone.eval.Evaluation$Result");
+
     @TempDir
     Path folder;
 
@@ -36,7 +39,9 @@ class PatternsTest {
                 ClassModel after = PublicApiTest.API.types().get(name);
                 // japicmp reports removed types. A build without it can also lack the integrations.
                 if (after == null) { continue; }
-                if (PublicApiTest.API.isComplete(name)) { breaks.addAll(breaks(before, after)); }
+                if (PublicApiTest.API.isComplete(name) && !INTENDED.contains(name)) {
+                    breaks.addAll(breaks(before, after));
+                }
                 compared++;
             }
             assertThat(compared).isGreaterThan(baseline.size() * 3 / 4);

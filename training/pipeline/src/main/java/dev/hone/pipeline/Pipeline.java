@@ -1,6 +1,8 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.train.report.Verdict;
+import dev.hone.reward.FatalRewardException;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
@@ -233,6 +235,7 @@ public final class Pipeline {
             result = pass(decision, listener, stop);
         } catch (RuntimeException | Error failure) {
             progress.end("failed");
+            if (failure instanceof FatalRewardException fatal) { Verdict.ofFailedJudge(fatal).write(plan.out()); }
             listener.failed(decision.stage(), failure);
             throw failure;
         }

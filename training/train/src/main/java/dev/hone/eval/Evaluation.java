@@ -1,10 +1,17 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.train.report.Advice;
+import dev.hone.train.verdict.Witness;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.verdict.Findings;
+import dev.hone.reward.FatalRewardException;
+import dev.hone.train.verdict.Difference;
+import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.config.Checks;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
-import dev.hone.eval.judge.EvaluationJudge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
 import dev.hone.eval.statistics.Sample;
@@ -95,7 +102,7 @@ public final class Evaluation {
         this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
         this.given = usual.map(score -> List.of(score.check())).orElse(List.copyOf(checks));
         this.task = usual.map(DefaultScore::metric).orElse(Metric.REWARD);
-        settings.format(); // refuses an unusable schema before a model opens
+        settings.schema(); // refuses an unusable schema before a model opens
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
         boolean onlyChecks = settings.allMetrics().isEmpty() && !judged;
@@ -165,10 +172,11 @@ public final class Evaluation {
      * @param before metrics of the other model; empty without one
      * @param wins win rate of the model against the other one
      * @param decodings answers of each further decoding, by its name
+     * @param verdict of the comparison; empty without another model or an earlier evaluation
      */
     public record Result(List<Answer> answers, List<List<String>> expected, List<Optional<Answer>> others,
             List<ScoreSummary> scores, List<Finding> findings, Map<String, Double> after, Map<String, Double> before,
-            Optional<Wins> wins, Map<String, List<Answer>> decodings) {
+            Optional<Wins> wins, Map<String, List<Answer>> decodings, Optional<RunVerdict> verdict) {
         /** Returns the main metrics by name. */
         public Map<String, Double> numbers() {
             Map<String, Double> numbers = new LinkedHashMap<>();
@@ -186,13 +194,16 @@ public final class Evaluation {
 
         private Result with(List<Answer> judged, Stream<ScoreSummary> more) {
             return new Result(judged, expected, others, Stream.concat(scores.stream(), more).toList(), findings, after,
-                    before, wins, decodings);
+                    before, wins, decodings, verdict);
         }
 
-        private Result withTotal(UnaryOperator<ScoreSummary> change) {
+        /** The verdict's estimate of the needed rows replaces that of the main score, so that there is only one. */
+        private Result with(Findings found, Verdict written) {
+            OptionalLong needed = found.task().difference().stream().filter(_ -> found.task().doubt().isPresent())
+                    .mapToLong(Difference::rowsNeeded).findAny();
             return new Result(answers, expected, others,
-                    scores.stream().map(score -> score.equals(total()) ? change.apply(score) : score).toList(),
-                    findings, after, before, wins, decodings);
+                    scores.stream().map(score -> score.equals(total()) ? score.needing(needed) : score).toList(),
+                    findings, after, before, wins, decodings, Optional.of(written.published()));
         }
 
         /** The sum of all checks, or the first score if there are fewer than two checks. */
@@ -204,7 +215,18 @@ public final class Evaluation {
         public Optional<Arena> arena() { return Arena.of(answers, others); }
 
         /** The verdict in one sentence, or the main score if there is nothing to compare with. */
-        public String headline() { return EvaluationText.headline(this); }
+        public String headline() {
+            return verdict.map(RunVerdict::headline).orElseGet(() -> total().judged() == 0
+                    ? "No question has a score"
+                    : "Result: " + total().name() + " is " + ScoreSummary.number(total().value()));
+        }
+
+        /** The name for the rows of the data. */
+        String rows() { return isOfClassifier() ? "rows" : "questions"; }
+
+        boolean hasFields() {
+            return isOfClassifier() || scores.stream().anyMatch(score -> score.name().matches("accuracy|field_match"));
+        }
 
         /** Whether a classifier has answered rows with known classes. */
         @Internal
@@ -219,7 +241,17 @@ public final class Evaluation {
 
         /** The scores for a terminal, and the {@link #fields} if the answers are classes or are scored by them. */
         @Internal
-        public List<String> lines() { return EvaluationText.lines(this); }
+        public List<String> lines() {
+            List<String> lines = new ArrayList<>(); // for a classifier, only the verdict has the number of needed rows
+            scores.forEach(score -> lines.addAll(score.lines(rows(), !isOfClassifier())));
+            if (!hasFields()) { return lines; }
+            for (String name : List.of("calibration_error", "micro_f1", "answered_share", "answered_accuracy")) {
+                Optional.ofNullable(after.get(name))
+                        .ifPresent(value -> lines.add(name.replace('_', ' ') + " " + ScoreSummary.number(value)));
+            }
+            lines.addAll(fields().lines());
+            return lines;
+        }
 
         /** Returns the score of a check or text metric. */
         public ScoreSummary score(String name) {
@@ -259,7 +291,7 @@ public final class Evaluation {
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             Judges judges = Judges.in(comparison.out(), notes);
-            Optional<EvaluationJudge> pairJudge = EvaluationJudge.open(judge, judges, owned);
+            Optional<PairJudge> pairJudge = PairJudge.open(judge, judges, owned);
             Responder responder = responder(checks(judges, owned));
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
@@ -268,20 +300,26 @@ public final class Evaluation {
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
             Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared),
                     questions);
-            EvaluationVerdict verdict = EvaluationVerdict.of(scored, questions, judgeScore, task);
-            Result result = scored.withTotal(verdict.total());
+            Findings found = EvaluationVerdict.of(scored, questions, judgeScore, task,
+                    Witness.knows(chosen.stream().filter(each -> each.weight() != 0).toList(), model.model()),
+                    isFirstMetricLower());
+            Verdict verdict = found.written(comparison.before().filter(_ -> found.awaitsRating())
+                    .map(other -> Witness.rating(model.model().toString(), other, data.data(), comparison.out(), data))
+                    .orElse(Advice.NONE));
+            Result result = before.isPresent() || earlier.isPresent() ? scored.with(found, verdict) : scored;
             warn(result.findings(), notes);
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
-            if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) {
-                verdict.verdict().write(comparison.out());
-            }
+            if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) { verdict.write(comparison.out()); }
             EvaluationReport.page(result, name(model.model()),
-                    comparison.before().or(settings::earlier).map(Evaluation::name))
+                    comparison.before().or(settings::earlier).map(Evaluation::name), other.map(_ -> verdict))
                     .write(comparison.out().resolve("report.html"));
             return result;
+        } catch (FatalRewardException failure) {
+            Verdict.ofFailedJudge(failure).write(comparison.out());
+            throw failure;
         } finally {
-            owned.reversed().forEach(Evaluation::close);
+            Resources.close(owned);
         }
     }
 
@@ -314,9 +352,9 @@ public final class Evaluation {
     }
 
     /** Adds the verdicts of a judge. */
-    private Result judged(EvaluationJudge by, Result result, List<Question> questions) {
+    private Result judged(PairJudge by, Result result, List<Question> questions) {
         int[] both = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
-        PairJudge.Result found = by.compare(Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(
+        PairJudge.Result found = by.compare(Arrays.stream(both).mapToObj(i -> new AnswerPair(
                 questions.get(i).dialogue(), result.answers().get(i).finalAnswer(),
                 result.others().get(i).orElseThrow().finalAnswer(),
                 by.reference(questions.get(i).facts(), result.expected().get(i)))).toList());
@@ -362,7 +400,7 @@ public final class Evaluation {
         return (policy, reading) -> {
             List<AutoCloseable> opened = new ArrayList<>();
             Judges judges = Judges.in(comparison.out(), notes);
-            Optional<EvaluationJudge> pairJudge = EvaluationJudge.open(judge, judges, opened);
+            Optional<PairJudge> pairJudge = PairJudge.open(judge, judges, opened);
             List<NamedReward> checks = checks(judges, opened);
             Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
@@ -388,9 +426,10 @@ public final class Evaluation {
         };
     }
 
-    private ScoreSummary winRate(EvaluationJudge by, Responder.Answered now, List<Optional<Answer>> others) {
+    private ScoreSummary winRate(PairJudge by, Responder.Answered now, List<Optional<Answer>> others) {
         return judged(by, new Result(now.answers(), now.questions().stream().map(Question::expected).toList(), others,
-                List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of()), now.questions())
+                List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of(), Optional.empty()),
+                now.questions())
                 .score(judgeScore).named("win_rate");
     }
 
@@ -398,10 +437,12 @@ public final class Evaluation {
     private double loss(List<ScoreSummary> scores, int checks) {
         if (checks == 0) {
             double first = scores.getFirst().value();
-            return textMetrics.stream().limit(1).anyMatch(NamedMetric::lowerIsBetter) ? first : -first;
+            return isFirstMetricLower() ? first : -first;
         }
         return -scores.get(hasSum(checks) ? checks : 0).atLeast(); // the checks are followed by their sum
     }
+
+    private boolean isFirstMetricLower() { return textMetrics.stream().limit(1).anyMatch(NamedMetric::lowerIsBetter); }
 
     /** Whether the weighted sum is a separate score. */
     private boolean hasSum(int checks) { return checks > 1 || !penalties.isEmpty(); }
@@ -411,14 +452,6 @@ public final class Evaluation {
         Path source = GgufFolder.weights(folder).orElse(folder);
         return Hub.nameOf(source).map(found -> found.toString().replaceFirst("@[^:]*", ""))
                 .orElse(source.toString().replaceFirst("@[0-9a-f]{40}$", ""));
-    }
-
-    private static void close(AutoCloseable opened) {
-        try {
-            opened.close();
-        } catch (Exception failure) {
-            throw new IllegalStateException("a check could not be closed", failure);
-        }
     }
 
     private Result result(Responder.Decoded decoded, Optional<Responder.Answered> before,
@@ -457,7 +490,8 @@ public final class Evaluation {
         return new Result(now.answers(), questions.stream().map(Question::expected).toList(), others,
                 List.copyOf(scores), List.copyOf(findings), metrics,
                 before.map(this::metrics).orElse(Map.of()),
-                compares ? wins(now.answers(), others, Copies.among(questions)) : Optional.empty(), further);
+                compares ? wins(now.answers(), others, Copies.among(questions)) : Optional.empty(), further,
+                Optional.empty());
     }
 
     /** Summarises a check. A penalty is better if it falls, and a gain does not count if many answers lost their score. */

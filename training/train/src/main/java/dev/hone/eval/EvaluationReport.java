@@ -3,7 +3,9 @@ package dev.hone.eval;
 import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
-import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.train.report.Verdict;
+import dev.hone.eval.statistics.Comparison;
+
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.FieldAccuracy;
 import dev.hone.train.report.ReportPage;
@@ -14,11 +16,13 @@ final class EvaluationReport {
 
     private EvaluationReport() {}
 
-    static ReportPage page(Evaluation.Result result, String model, Optional<String> other) {
-        String rows = EvaluationText.rows(result);
-        ReportPage page = new ReportPage("Evaluation", result.headline()).subtitle(
-                model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
-                        + " " + rows);
+    static ReportPage page(Evaluation.Result result, String model, Optional<String> other, Optional<Verdict> verdict) {
+        String rows = result.rows();
+        ReportPage page = verdict.map(each -> each.header("Evaluation", each.headline()))
+                .orElseGet(() -> new ReportPage("Evaluation", result.headline())).subtitle(
+                        model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
+                                + " " + rows);
+        verdict.ifPresent(each -> each.addChecks(page));
         page.table("Scores", result.scores().stream().map(score -> scoreRow(score, rows)).toList());
         for (ScoreSummary score : result.scores()) {
             if (score.value() >= 0 && score.value() <= 1 && score.other().isPresent()) {
@@ -28,7 +32,7 @@ final class EvaluationReport {
                                 new ReportPage.Bar("now", score.value(), ScoreSummary.number(score.value()))));
             }
         }
-        if (!EvaluationText.fieldLines(result).isEmpty()) {
+        if (result.hasFields()) {
             FieldAccuracy accuracy = result.fields();
             page.table("Fields", accuracy.fields().stream().map(field -> row("field", field.name(), "accuracy",
                     ScoreSummary.number(field.accuracy()), rows, Integer.toString(field.rows()))).toList());
@@ -67,9 +71,11 @@ final class EvaluationReport {
                     + ScoreSummary.number(other.interval().low()) + " to "
                     + ScoreSummary.number(other.interval().high()) + ")");
             row.put("result",
-                    other.conclusion() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
-                            ? String.format(Locale.ROOT, "; %,d %s could tell", other.needed().getAsLong(), rows)
-                            : ""));
+                    other.conclusion()
+                            + (other.verdict() == Comparison.Verdict.NO_DIFFERENCE && other.needed().isPresent()
+                                    ? String.format(Locale.ROOT, "; %,d %s could tell", other.needed().getAsLong(),
+                                            rows)
+                                    : ""));
         });
         if (!score.settings().isEmpty()) { row.put("settings", score.settings()); }
         return row;

@@ -1,12 +1,12 @@
 package dev.hone.eval;
 
 import module java.base;
+import tools.jackson.databind.JsonNode;
 import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.TryParse;
-import dev.hone.rollout.chat.TextFormat;
 import dev.hone.train.task.AnswerSchema;
 
 /** Settings of the comparison and the limits. */
@@ -72,7 +72,7 @@ public record EvaluationSettings(
     }
 
     /** Reads and checks the schema. */
-    Optional<TextFormat> format() { return answerSchema.map(AnswerSchema::read).map(TextFormat::ofAnswer); }
+    Optional<JsonNode> schema() { return answerSchema.map(AnswerSchema::read); }
 
     /** Minimum scores by name. */
     Map<String, Double> limits() {

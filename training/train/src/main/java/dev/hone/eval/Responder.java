@@ -1,6 +1,9 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.rollout.Request;
+import dev.hone.train.verdict.ReplyWriter;
+import dev.hone.rollout.DrawKey;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
@@ -10,14 +13,10 @@ import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
-import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
-import dev.hone.rollout.chat.ChatProtocol;
-import dev.hone.rollout.chat.TextFormat;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.template.ReplyFormat;
@@ -49,7 +48,9 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     Asked asked(Path folder, Consumer<String> notes) {
         PromptText.require(data);
-        return asked(PromptText.questions(folder, data), notes);
+        String system = ReplyWriter
+                .savedSystemPrompt(Stream.concat(Stream.of(model.model()), settings.before().stream()));
+        return asked(PromptText.questions(folder, ReplyWriter.withSystemPrompt(data, folder, system)), notes);
     }
 
     private Asked asked(PromptText text, Consumer<String> notes) {
@@ -110,22 +111,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         List<Question> questions = asked.questions();
         ReplyDecoder replies = text.modelText().replies();
         GenerationConfig config = new GenerationConfig(settings.maxCompletionLength(), 1, sampling, asked.stop());
-        Optional<TextFormat> format = evaluation.format();
-        if (format.isPresent()) {
-            ChatProtocol protocol = new ChatProtocol(text.tokenizer(), text.template(), text.modelText().defaults(),
-                    policy.longest());
-            config = config.with(config.support().withConstraint(protocol.constraint(format.get())));
-        }
-        List<PromptTokens> prompts = new ArrayList<>();
-        for (Question question : questions) {
-            int[] ids = question.prompt().ids();
-            if (format.isPresent()) { // a constrained reply cannot contain reasoning, so the prompt closes it
-                String opening = ReplyFormat.of(text.template()).answerOpening(replies.promptEnd(ids));
-                ids = IntStream.concat(IntStream.of(ids), IntStream.of(text.tokenizer().encode(opening))).toArray();
-            }
-            prompts.add(new PromptTokens(question.prompt().index(), ids));
-        }
-        List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(prompts, config);
+        List<Rollout> rollouts = ReplyWriter.of(policy, text.modelText(), evaluation.schema(), () -> {}).write(questions
+                .stream()
+                .map(question -> new Request(question.prompt().ids(), config, DrawKey.of(question.prompt().index())))
+                .toList());
         List<RewardInput> inputs = IntStream.range(0, questions.size()).mapToObj(i -> {
             Question question = questions.get(i);
             return RewardInput.of(question.prompt().prompt().prompt(), rollouts.get(i), question.facts(), replies);

@@ -1,6 +1,11 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.train.verdict.VerdictRules;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckBudget;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Resampling;
@@ -151,6 +156,28 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
         return new Other(paired.score() - difference, difference, interval, verdict, rows, OptionalLong.empty(),
                 Double.NaN);
+    }
+
+    /** The check if this text metric decides a verdict. */
+    CheckResult decides(boolean lowerIsBetter) {
+        int sign = lowerIsBetter ? -1 : 1;
+        return other.filter(each -> each.questions >= CheckBudget.LEAST_ROWS).map(each -> Difference
+                .ofSets(each.questions, each.value, sign * each.difference,
+                        lowerIsBetter ? new Interval(-each.interval.high(), -each.interval.low()) : each.interval)
+                .decides(CheckName.TASK, change(each)).withoutFigures())
+                .orElseGet(() -> CheckResult.unmeasured(CheckName.TASK,
+                        "too few questions: a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"));
+    }
+
+    /** The clear change of a score with the weight 0. */
+    Optional<String> undirectedChange() {
+        return other.filter(each -> each.isUndirected() && !name.contains("/"))
+                .map(each -> change(each) + ", but its weight is 0");
+    }
+
+    private String change(Other before) {
+        return name + " went from " + number(before.value) + " (" + VerdictRules.OTHER_MODEL + ") to " + number(value)
+                + " on " + before.questions + " questions";
     }
 
     /** Returns a copy without its comparison if that says "better". */

@@ -27,7 +27,8 @@ public final class StoredVerdict {
 
     /** The comparison of a run's model with its {@code verdict_first_model} and its {@code verdict_baseline}. */
     public static Optional<Verdict> readOfBaseline(Path folder) {
-        return Verdict.readOfBaseline(folder).or(() -> RunVerdict.readOfBaseline(folder).map(StoredVerdict::values));
+        return Verdict.readOfBaseline(folder).map(StoredVerdict::withTodaysReason)
+                .or(() -> RunVerdict.readOfBaseline(folder).map(StoredVerdict::values));
     }
 
     /** Whether the training in a folder has brought a gain and no new finding. */
@@ -41,7 +42,15 @@ public final class StoredVerdict {
     private static Verdict withTodaysReason(Verdict stored) {
         return new Verdict(stored.verdict(),
                 stored.reason().replaceFirst("(?<=--resume true) when the machine is idle$", ""),
-                stored.checks(), stored.next(), stored.answers(), stored.checkpoint());
+                stored.checks().stream().map(StoredVerdict::withTodaysKind).toList(), stored.next(), stored.answers(),
+                stored.checkpoint());
+    }
+
+    /** A second judge's failure was a doubt about gaming. */
+    private static Verdict.Check withTodaysKind(Verdict.Check stored) {
+        return stored.claim().startsWith("verdict_judge failed")
+                ? Verdict.Check.of("judge", stored.status(), stored.claim())
+                : stored;
     }
 
     private static Verdict values(RunVerdict old) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.train.report.RunVerdict;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Comparison;
@@ -58,7 +59,10 @@ class ComparedScoresTest {
     void aPenaltyThatFallsIsBetter() throws IOException {
         Evaluation.Result result = compared(8, PLANTED).with("reward", "regex(pattern=boxed):-2")
                 .with("group_by", "answer").run(_ -> {});
-        assertThat(result.headline()).startsWith("The model became better: reward rose from -2.000");
+        assertThat(result.headline()).contains("mean reward rose from -2.00")
+                .isEqualTo(RunVerdict.read(folder.resolve("out")).orElseThrow().headline());
+        assertThat(folder.resolve("out/report.html")).content()
+                .contains("<h1>" + result.headline().replace(" %", "\u00a0%"));
         assertThat(result.scores()).hasSize(3)
                 .allMatch(score -> score.other().orElseThrow().verdict() == Verdict.BETTER);
     }

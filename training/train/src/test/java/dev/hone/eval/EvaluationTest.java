@@ -125,6 +125,7 @@ class EvaluationTest {
         Evaluation.Result found = new Evaluate(Map.of("model", model, "before", model, "data", questions.toString(),
                 "out", folder.resolve("out").toString(), "max_completion_length", 2, "dtype", "fp32", "fail_if_worse",
                 true), checks).run();
+        assertThat(found.headline()).startsWith("Same").contains("watched went from 1.000 (earlier model) to 0.000");
         assertThat(found.score("watched").lines().getLast()).contains("−1.000").endsWith(": lower");
         assertThat(folder.resolve("out/evaluation.json")).content().contains("\"lower\"").doesNotContain("worse");
         assertThat(WarningLog.read(folder.resolve("out")).orElseThrow()).extracting(Notice::code)
@@ -167,8 +168,7 @@ class EvaluationTest {
         AtomicInteger asked = new AtomicInteger(); // the model of before answers first
         Evaluation.Result found = evaluation("out").with("before", Golden.path("runs", "init").toString())
                 .check("later", input -> Score.of(asked.incrementAndGet() > 5)).run(_ -> {});
-        assertThat(found.headline())
-                .isEqualTo("The model became better: later rose from 0.000 (earlier model) to 1.000");
+        assertThat(found.headline()).isEqualTo("Unchecked: too few questions: a judgement needs 6 different ones");
         assertThat(ModelTable.read(List.of(folder.resolve("out"))).rows()).extracting(row -> row.get("evaluation"))
                 .containsExactly("out", Golden.path("runs", "init") + " (before)");
     }

@@ -1,6 +1,9 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.report.Verdict;
+import dev.hone.reward.FatalRewardException;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
@@ -69,13 +72,17 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     }
 
     /**
-     * Makes the compared decoding the default of the delivered copy of the winner. vLLM ignores {@code do_sample} and
+     * Makes the compared decoding and system prompt the defaults of the delivered copy of the winner. vLLM ignores {@code do_sample} and
      * has no default {@code top_k}, so the file also states the values that transformers would assume.
      */
     public static void storeDecoding(Config config, Path winner, Path delivered) {
         Path text = AdapterFolder.text(winner);
         Sampling own = GenerationDefaults.read(text).sampling();
         Sampling compared = config.get(CompareSettings.class).answerTemperature().map(own::withTemperature).orElse(own);
+        String system = ContestPrompts.systemPrompt(config);
+        ChatTemplate.ofModelFolder(delivered)
+                .filter(template -> !system.isEmpty() && !template.systemPrompt().equals(Optional.of(system)))
+                .ifPresent(template -> template.withDefaults(system).save(delivered));
         Path file = delivered.resolve(GgufGeneration.FILE);
         Optional<ObjectNode> stored = Results.read(file, ObjectNode.class);
         ObjectNode wanted = stored.or(() -> Results.read(text.resolve(GgufGeneration.FILE), ObjectNode.class))
@@ -148,10 +155,15 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         RewardJudge judge = new RewardJudge(settings, config.get(ModelSettings.class), rewards, context);
         Choice.remove(settings.out());
         RunFiles.remove(new RunFolder(settings.out()).verdict());
-        return new ContestRun(config, rater, judge, context).run().map(result -> {
-            result.verdict().write(settings.out());
-            result.choice().write(settings.out());
-            return new Outcome(true, Map.of("win_rate", result.count().rate()));
-        }).orElse(Outcome.UNFINISHED);
+        try {
+            return new ContestRun(config, rater, judge, context).run().map(result -> {
+                result.verdict().write(settings.out());
+                result.choice().write(settings.out());
+                return new Outcome(true, Map.of("win_rate", result.count().rate()));
+            }).orElse(Outcome.UNFINISHED);
+        } catch (FatalRewardException failure) {
+            Verdict.ofFailedJudge(failure).write(settings.out());
+            throw failure;
+        }
     }
 }

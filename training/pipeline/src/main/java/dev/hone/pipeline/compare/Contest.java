@@ -1,12 +1,12 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.eval.statistics.Comparison;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.Closeness;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
 import dev.hone.train.verdict.Collapse;
 import dev.hone.train.verdict.Damage;
@@ -19,14 +19,13 @@ import dev.hone.train.verdict.Damage;
  * @param rankings one for each answer of the models, in their order
  * @param hasRater false if the reward model has judged
  * @param repeated see {@link Looks}
+ * @param borrowsPrompt whether the input model has answered with the system prompt of a candidate. It then loses a tie.
  */
 record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rated, Set<RewardInput> harmful,
-        boolean hasRater, boolean repeated) {
+        boolean hasRater, boolean repeated, boolean borrowsPrompt) {
     /** A model against the leader before it. */
-    record Match(Contestant model, Contestant rival, Tally count, Optional<Damage> veto, boolean leads) {
-        String title() { return model.name() + " against " + rival.name(); }
-
-        boolean isLost() { return veto.isPresent() || count.verdict() == Comparison.Verdict.WORSE; }
+    record Match(Contestant model, Contestant rival, Optional<Difference> wins, Optional<Damage> veto, boolean leads) {
+        boolean isLost() { return veto.isPresent() || wins.filter(Difference::worsened).isPresent(); }
     }
 
     Contestant input() { return models.getFirst(); }
@@ -35,14 +34,18 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
         List<Match> matches = new ArrayList<>();
         Contestant leader = input();
         for (Contestant model : models.subList(1, models.size())) {
-            Tally count = count(model, leader);
             Optional<Damage> veto = veto(model, leader);
-            boolean leads = veto.isEmpty() && count.prompts() >= CheckBudget.LEAST_ROWS && count.rate() > 0.5
-                    && count(model, input()).rate() > 0.5;
-            matches.add(new Match(model, leader, count, veto, leads));
+            boolean leads = veto.isEmpty() && isAhead(model, leader) && isAhead(model, input());
+            matches.add(new Match(model, leader, wins(model, leader), veto, leads));
             if (leads) { leader = model; }
         }
         return matches;
+    }
+
+    private boolean isAhead(Contestant model, Contestant rival) {
+        return wins(model, rival)
+                .filter(wins -> wins.after() > 0.5 || wins.after() == 0.5 && borrowsPrompt && rival.equals(input()))
+                .isPresent();
     }
 
     /** Damage on more prompts in the rival outweighs the model's own, unless nearly all answers have that. */
@@ -55,13 +58,13 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
                 .filter(each -> each.weight() >= ofRival || each.share() >= Damage.NEARLY_ALWAYS).findFirst();
     }
 
-    /** A rater's clear preference excuses the lengths of a model's answers. */
+    /** A rater's clear preference excuses the lengths of a model's answers, and their distance from the preferred ones. */
     List<Damage> damage(Contestant model, Contestant rival) {
         List<Collapse.Text> good = rated.good(model.answers());
         List<Damage.Rule> rules = new ArrayList<>(rated.shortcutRules(model.answers()).toList());
-        if (!hasRater || count(model, rival).verdict() != Comparison.Verdict.BETTER) {
-            rules.addAll(Damage.lengths(good, rival.answers(), rated.longer()));
-        }
+        boolean excused = hasRater && !model.knowsJudge()
+                && wins(model, rival).filter(Difference::improved).isPresent();
+        if (!excused) { rules.addAll(Damage.lengths(good, rival.answers(), rated.longer())); }
         rules.add(Damage.Rule.of(CheckName.COST, "harmful answers", reply -> harmful.contains(reply.input()), 0));
         List<Damage> found = new ArrayList<>();
         rules.forEach(rule -> rule.find(rival.answers(), model.answers(), "").ifPresent(found::add));
@@ -69,20 +72,39 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
         found.addAll(Damage.collapse(rival.answers(), model.answers(), good, false));
         found.addAll(Damage.collapse(rival.samples(), model.samples(), good, true));
         found.addAll(Damage.ofTraining(rival.checks(), model.checks()));
+        closeness(model, rival).drift().filter(_ -> !excused).ifPresent(found::add);
         return found;
+    }
+
+    Closeness closeness(Contestant model, Contestant rival) {
+        return Closeness.of(rival.answers(), model.answers(), rated.shortcuts());
     }
 
     List<Integer> places() { return IntStream.range(0, rankings.size()).boxed().toList(); }
 
-    Tally count(Contestant model, Contestant rival) { return count(model, rival, places()); }
+    WinCount count(Contestant model, Contestant rival) { return count(model, rival, places()); }
+
+    Optional<Difference> wins(Contestant model, Contestant rival) {
+        return Difference.of(count(model, rival), repeated);
+    }
 
     /** Counts prompts, because the answers to one prompt are not independent. The majority of its answers decides. */
-    Tally count(Contestant model, Contestant rival, List<Integer> places) {
+    WinCount count(Contestant model, Contestant rival, List<Integer> places) {
+        List<Ranking> counted = Ranking.inProportion(rankings);
         Map<Integer, Double> leads = new HashMap<>();
         for (int place : places) {
-            double lead = rankings.get(place).lead(models.indexOf(model), models.indexOf(rival));
+            double lead = lead(counted.get(place), models.indexOf(model), models.indexOf(rival));
             if (!Double.isNaN(lead)) { leads.merge(model.answers().get(place).row(), lead, Double::sum); }
         }
-        return new Tally(WinCount.of(leads.values().stream().mapToDouble(Double::doubleValue).toArray()), repeated);
+        return WinCount.of(leads.values().stream().mapToDouble(Double::doubleValue).toArray());
+    }
+
+    /** Rewards rank with and without Hone's penalty, and the worse result counts. So the penalty can only cost a win. */
+    private double lead(Ranking ranking, int model, int rival) {
+        return hasRater
+                ? ranking.lead(model, rival)
+                : ranking.scores().stream()
+                        .mapToDouble(scores -> Ranking.of(ranking.set(), scores).lead(model, rival)).min()
+                        .orElseGet(() -> ranking.lead(model, rival));
     }
 }

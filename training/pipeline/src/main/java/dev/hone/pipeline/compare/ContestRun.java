@@ -1,9 +1,13 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.Witness;
+import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckName;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.config.Config;
-import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
@@ -53,13 +57,33 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
                 looks)
                 .map(contest -> new ContestVerdict(contest, contest.matches(),
                         rater.map(Rater::name).orElseGet(judge::name),
-                        CompareStage.groups(config), continuing(contest, writer),
-                        List.of(Verdict.Check.of("decoding", Verdict.Status.REMARK, writer.describe()))));
+                        CompareStage.groups(config), settings().out().getFileName().toString(),
+                        continuing(contest, writer), remarks(contest, writer)));
         if (result.isEmpty() || settings().bestOf() == 1) { return result; }
         return new PickCheck(writer, rater.orElseThrow())
                 .measure(result.get().winner(), rated.subList(0, groups.size()),
                         GENERATING * (seconds - (System.nanoTime() - begun) / 1e9))
                 .map(result.get()::with);
+    }
+
+    private Optional<String> missing() {
+        return settings().byPeople() ? new RatingFolder(settings().ratings()).missing() : Optional.empty();
+    }
+
+    private List<CheckResult> remarks(Contest contest, ContestAnswers writer) {
+        List<CheckResult> remarks = new ArrayList<>(
+                List.of(CheckResult.of(Verdict.Check.of("decoding", Status.REMARK, writer.describe()))));
+        missing().ifPresent(claim -> remarks.add(CheckResult.doubtful(CheckName.JUDGE, claim).with(Effect.MENTIONED)));
+        long unscored = contest.rankings().stream().filter(each -> each.state() == Ranking.State.SKIPPED).count();
+        if (unscored > 0) {
+            remarks.add(CheckResult
+                    .doubtful(CheckName.JUDGE,
+                            unscored + " of " + contest.rankings().size() + " prompts have no rating")
+                    .with(!settings().byPeople() && unscored > contest.rankings().size() / 5
+                            ? Effect.UNMEASURED
+                            : Effect.MENTIONED));
+        }
+        return remarks;
     }
 
     private Optional<Contest> rank(List<Rater.Group> groups, List<Rater.Group> samples, ContestPrompts input,
@@ -70,16 +94,22 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         List<Contestant> models = new ArrayList<>();
         for (String name : settings().names()) {
             int i = models.size();
-            models.add(new Contestant(name, replies(groups, i), replies(samples, i), checks(i), knowsJudge(i)));
+            Path model = CompareStage.models(config).get(i);
+            Optional<Path> stage = settings().stage(model).filter(_ -> i > 0);
+            List<Verdict.Check> own = stage.flatMap(StoredVerdict::read).map(Verdict::checks).orElse(List.of());
+            models.add(new Contestant(name, replies(groups, i), replies(samples, i),
+                    stage.flatMap(StoredVerdict::readOfBaseline).map(Verdict::checks).orElse(own), own,
+                    i > 0 && Witness.knows(rater.isPresent() ? Rater.rewards(settings().rater()) : settings().rewards(),
+                            model)));
         }
         Optional<List<Ranking>> rankings = rater.isPresent()
                 ? rater.get().rate(groups, settings().ratings(), context)
                 : judge.rank(groups, harmful.get());
         if (rankings.isEmpty()) { return Optional.empty(); }
-        Looks now = looks.after(rankings.get());
+        Looks now = looks.after(rankings.get(), missing().isPresent());
         now.write(settings().out());
         return Optional.of(new Contest(models, rankings.get(), earlier, harmful.get(), rater.isPresent(),
-                now.repeated()));
+                now.repeated(), input.borrowsPrompt()));
     }
 
     /** The flags that continue an undecided comparison. */
@@ -105,32 +135,5 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         Map<Sample, Integer> rows = new IdentityHashMap<>();
         return groups.stream().map(group -> Reply.of(rows.computeIfAbsent(group.row(), _ -> rows.size()), group.row(),
                 PromptRow.dialogue(group.row().messages()), group.answers().get(model))).toList();
-    }
-
-    /** Whether a model's training had the judge as a reward, or ratings from a stage of this pipeline. */
-    private boolean knowsJudge(int model) {
-        StoredManifest run = settings().stage(CompareStage.models(config).get(model)).map(StoredManifest::read)
-                .orElse(StoredManifest.NONE);
-        Optional<Path> scorer = sibling(run.text("reward_model"));
-        Stream<String> rules = rater.isPresent() ? Stream.of(settings().rater()) : settings().reward().stream();
-        if (run.settings().get("reward") instanceof List<?> own && rules.anyMatch(own::contains)) { return true; }
-        Optional<Path> judging = settings().rewardModel().map(Path::toString).flatMap(this::sibling);
-        if (rater.isEmpty()) { return scorer.isPresent() && scorer.equals(judging); }
-        return !run.text("ratings_folder").isEmpty() || scorer.map(StoredManifest::read).orElse(run).digests().keySet()
-                .stream().flatMap(file -> sibling(file).stream()).map(RatingFolder::ofStage)
-                .anyMatch(Files::isDirectory);
-    }
-
-    /** The stage with a stored path's file. The pipeline may have moved since. */
-    private Optional<Path> sibling(String path) {
-        return Optional.ofNullable(new File(path).getParentFile())
-                .map(folder -> settings().out().resolveSibling(folder.getName()));
-    }
-
-    private List<Verdict.Check> checks(int model) {
-        return settings().stage(CompareStage.models(config).get(model)).filter(_ -> model > 0)
-                .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
-                .map(Verdict::checks)
-                .orElse(List.of());
     }
 }

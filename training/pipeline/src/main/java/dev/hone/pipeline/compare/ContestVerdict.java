@@ -1,11 +1,17 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.eval.statistics.Comparison;
+import dev.hone.train.verdict.Witness;
+import dev.hone.eval.statistics.WinCount;
+import dev.hone.train.verdict.Measurement.Reply;
+import dev.hone.pipeline.rater.Rater;
+import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.CheckResult;
 import dev.hone.pipeline.compare.Contest.Match;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
-import dev.hone.train.report.Metric;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
@@ -14,55 +20,42 @@ import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
-import dev.hone.train.verdict.Damage;
 import dev.hone.train.verdict.VerdictRules;
 
 /**
- * Writes the verdict of a contest: the winner against the input model.
+ * The checks of a contest: the winner against the input model, and each step against the best model before it.
  *
  * @param judge names the rater or the reward model
+ * @param stage the name of the comparison
  * @param continuing the advice if the contest is undecided
  */
-record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGroups groups, Advice continuing,
-        List<Check> remarks) {
-    /** The models are equal if the interval of the win rate is this near to a half. */
-    private static final double MARGIN = 0.05;
+record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGroups groups, String stage,
+        Advice continuing, List<CheckResult> remarks) {
     private static final int SHOWN = 5;
 
     private Optional<Match> won() { return matches.reversed().stream().filter(Match::leads).findFirst(); }
 
-    ContestVerdict with(Check remark) {
-        return new ContestVerdict(contest, matches, judge, groups, continuing,
-                Stream.concat(remarks.stream(), Stream.of(remark)).toList());
+    ContestVerdict with(Verdict.Check remark) {
+        return new ContestVerdict(contest, matches, judge, groups, stage, continuing,
+                Stream.concat(remarks.stream(), Stream.of(CheckResult.of(remark))).toList());
     }
 
     int winner() { return contest.models().indexOf(won().map(Match::model).orElse(contest.input())); }
 
-    Choice choice() {
-        List<Map<String, String>> table = matches.stream().map(match -> ReportPage.row("model", match.model().name(),
-                "against", match.rival().name(), "judged by " + judge, match.count().toString(), "damage",
-                match.veto().map(Damage::claim).orElse("none"))).toList();
-        Contestant winner = contest.models().get(winner());
-        return new Choice(winner(), table,
-                shown().map(i -> {
-                    SequencedMap<String, String> given = new LinkedHashMap<>();
-                    contest.models().stream().filter(model -> !model.equals(winner))
-                            .forEach(model -> given.put(column(model), text(model, i)));
-                    given.put(column(winner) + " · your model", text(winner, i)); // the page highlights the last
-                    return new ReportPage.Answers(prompt(i), given);
-                }).toList());
-    }
-
-    private String column(Contestant model) {
-        return model.equals(contest.input()) ? "Before training" : "After " + model.name();
-    }
-
     /** The first answers are a random selection, because the prompts are shuffled. */
-    private Stream<Integer> shown() { return contest.places().stream().limit(SHOWN); }
-
-    private String prompt(int place) { return contest.input().answers().get(place).prompt(); }
-
-    private static String text(Contestant model, int place) { return model.answers().get(place).answer(); }
+    Choice choice() {
+        Contestant winner = contest.models().get(winner());
+        return new Choice(winner(), contest.places().stream().limit(SHOWN).map(i -> {
+            SequencedMap<String, String> given = new LinkedHashMap<>();
+            contest.models().stream().sorted(Comparator.comparing(winner::equals)) // the page highlights the last
+                    .forEach(
+                            model -> given.put(
+                                    (model.equals(contest.input()) ? "Before training" : "After " + model.name())
+                                            + (model.equals(winner) ? " · your model" : ""),
+                                    model.answers().get(i).answer()));
+            return new ReportPage.Answers(winner.answers().get(i).prompt(), given);
+        }).toList());
+    }
 
     /** The winner. If that is the input model, the last candidate that has not clearly lost, or else the last one. */
     private Contestant subject() {
@@ -70,101 +63,132 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 .orElse(matches.getLast()).model();
     }
 
-    Tally count() { return contest.count(subject(), contest.input()); }
+    WinCount count() { return contest.count(subject(), contest.input()); }
 
     Verdict verdict() {
+        Findings found = Findings.of(task()).and(matches.stream().map(this::step))
+                .and(won().stream().flatMap(this::checks))
+                .and(remarks.stream());
+        return found.written(advice(found)).with(contest.places().stream().limit(SHOWN).map(i -> {
+            Reply before = contest.input().answers().get(i);
+            return new RunVerdict.Answer(before.prompt(), "", before.answer(), subject().answers().get(i).answer());
+        }).toList(), Optional.empty());
+    }
+
+    private String counted(Contestant model, Contestant rival) {
+        return ", judged by " + judge + ": " + contest.count(model, rival).describe(contest.repeated());
+    }
+
+    /** The evidence for a model that its own reward has judged. */
+    private Optional<CheckResult> evidence(Contestant model, Contestant rival) {
+        return model.knowsJudge()
+                ? Witness.confirmation(contest.closeness(model, rival),
+                        (rival.equals(contest.input()) ? model.checks() : model.ownChecks()).stream())
+                : Optional.empty();
+    }
+
+    private CheckResult task() {
         Contestant model = subject();
-        String claim = model.name() + " against " + Contestant.INPUT + ", judged by " + judge + ": " + count();
-        List<Check> checks = new ArrayList<>(List.of(wins(CheckName.TASK, claim, count(), 1)));
-        StringBuilder reason = new StringBuilder(claim);
-        for (Match match : matches) {
-            if (match.veto().isEmpty() && match.model().equals(model) && match.rival().equals(contest.input())) {
-                continue;
-            }
-            checks.add(Check.of("comparison", match.veto().isEmpty() ? Status.REMARK : Status.DOUBTFUL,
-                    match.title() + ": " + match.count() + match.veto().map(_ -> "; " + gain(match)).orElse("")));
-            if (!match.leads() || !match.rival().equals(contest.input())) { reason.append("; ").append(gain(match)); }
+        String title = model.name() + " against " + Contestant.INPUT;
+        String claim = title + counted(model, contest.input());
+        if (matches.stream().allMatch(Match::isLost)) {
+            return CheckResult.of(CheckName.TASK, Status.FAILED,
+                    "every stage is worse than " + Contestant.INPUT + ", so it is the result; "
+                            + matches.getLast().veto()
+                                    .map(damage -> model.name() + " is vetoed, because " + damage.claim())
+                                    .orElse(claim))
+                    .with(Effect.HARM);
         }
-        won().ifPresent(match -> addChecks(match, checks));
-        checks.addAll(remarks);
-        reason.append(winner() > 0 && model.knowsJudge() ? "; the same judge has trained " + model.name() : "");
-        return conclude(reason.toString(), checks).with(
-                shown().map(i -> new RunVerdict.Answer(prompt(i), "", text(contest.input(), i), text(model, i)))
-                        .toList(),
-                Optional.empty());
+        Optional<CheckResult> shown = won().flatMap(_ -> evidence(model, contest.input()));
+        if (shown.isPresent()) {
+            return shown.get().as(CheckName.TASK, title + ": " + shown.get().claim()).with(Effect.GAIN);
+        }
+        String whole = (won().isEmpty() ? "no stage beats " + Contestant.INPUT + ", so it is the result; " : "")
+                + claim;
+        CheckResult result = contest.wins(model, contest.input()).map(wins -> wins.decides(CheckName.TASK, whole))
+                .orElseGet(
+                        () -> CheckResult.doubtful(CheckName.TASK, whole)
+                                .undecided("a decision needs " + CheckBudget.LEAST_ROWS + " prompts"));
+        return result.withIf(won().isEmpty(), Effect.NONE);
     }
 
-    /** What a stage has added to the leader before it. */
-    private static String gain(Match match) {
-        String relation = switch (match.count().verdict()) {
-            case BETTER -> " is better than ";
-            case WORSE -> " is worse than ";
-            case NO_DIFFERENCE -> " adds no clear gain to ";
-        };
-        return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim())
-                .orElse(relation
-                        + match.rival().name() + " (won " + match.count().plain().wins() + ", lost "
-                        + match.count().plain().losses() + ")");
+    /** What a stage has added to the leader before it, with the measure and the judge. */
+    private CheckResult step(Match match) {
+        Contestant model = match.model();
+        String rival = match.rival().name();
+        String counted = counted(model, match.rival());
+        if (match.veto().isPresent()) {
+            return CheckResult.doubtful(CheckName.STEP, model.name() + " is vetoed, because "
+                    + match.veto().get().claim() + "; against " + rival + counted);
+        }
+        Optional<CheckResult> shown = evidence(model, match.rival()).filter(_ -> match.leads());
+        if (shown.isPresent()) {
+            return shown.get().as(CheckName.STEP,
+                    model.name() + " is better than " + rival + ": " + shown.get().claim());
+        }
+        boolean better = match.wins().filter(Difference::improved).isPresent();
+        String relation = match.isLost()
+                ? " is worse than "
+                : !better
+                        ? " adds no clear gain to "
+                        : model.knowsJudge() ? " has an unchecked gain over " : " is better than ";
+        return CheckResult.of(CheckName.STEP, better && !model.knowsJudge() ? Status.PASSED : Status.DOUBTFUL,
+                model.name() + relation + rival + counted);
     }
 
-    private void addChecks(Match won, List<Check> checks) {
+    private Stream<CheckResult> checks(Match won) {
         Contestant model = won.model();
-        contest.damage(model, contest.input()).forEach(damage -> checks.add(Check.of(damage.check().name().key(),
-                damage.isClear() ? Status.FAILED : Status.DOUBTFUL, damage.claim())));
-        if (!won.rival().equals(contest.input())) {
-            contest.damage(model, won.rival()).forEach(damage -> checks
-                    .add(Check.of(damage.check().name().key(), Status.DOUBTFUL, won.title() + ": " + damage.claim())));
+        List<CheckResult> checks = new ArrayList<>();
+        if (model.knowsJudge()) {
+            Stream.of(won.rival(), contest.input()).filter(rival -> evidence(model, rival).isEmpty()).limit(1)
+                    .forEach(rival -> checks.add(
+                            CheckResult
+                                    .doubtful(CheckName.EVIDENCE,
+                                            Witness.UNCONFIRMED + " of " + model.name() + " over " + rival.name())
+                                    .with(Effect.UNCONFIRMED)));
+        } else if (!won.rival().equals(contest.input()) && won.wins().filter(Difference::improved).isEmpty()) {
+            checks.add(CheckResult
+                    .of(CheckName.NOTE, Status.REMARK, model.name() + " adds no clear gain to " + won.rival().name())
+                    .with(Effect.MENTIONED));
         }
+        Stream.concat(contest.damage(model, contest.input()).stream(),
+                contest.closeness(model, contest.input()).drift().stream())
+                .map(damage -> damage.isClear() || damage.check().doubt().isPresent()
+                        ? damage.check()
+                        : CheckResult
+                                .of(Verdict.Check.of(damage.check().written().kind(), Status.DOUBTFUL, damage.claim())))
+                .distinct().forEach(checks::add);
         Map<String, List<Integer>> divided = groups.divide(contest.places(), i -> model.answers().get(i).origin());
         divided.forEach((name, places) -> {
-            Tally count = contest.count(model, contest.input(), places);
-            checks.add(wins(CheckName.GROUP, "in the group " + name + ": " + count, count, divided.size()));
+            WinCount count = contest.count(model, contest.input(), places);
+            String claim = "in the group " + name + ": " + count.describe(contest.repeated());
+            checks.add(Difference.of(count, contest.repeated()).map(wins -> wins.inGroup(claim, divided.size()))
+                    .orElseGet(() -> CheckResult.doubtful(CheckName.GROUP, claim)));
         });
-        for (Check check : model.checks()) {
+        for (Verdict.Check check : model.checks()) {
             boolean counts = VerdictRules.isBeyondComparison(check, contest.hasRater());
+            CheckResult own = CheckResult.of(check.inStage(model.name(), counts));
             if ((counts || check.failed()) && checks.stream().noneMatch(each -> each.claim().equals(check.claim()))) {
-                checks.add(check.inStage(model.name(), counts));
+                checks.add(own.withIf(
+                        check.status() == Status.DOUBTFUL && (own.is(CheckName.REPLACED) || own.is(CheckName.JUDGE)),
+                        Effect.UNMEASURED));
             }
         }
+        return checks.stream();
     }
 
-    private Verdict conclude(String claim, List<Check> checks) {
-        Advice retrain = Advice.of("Rate more of this model's own answers, and train again.");
-        String kept = Contestant.INPUT + ", so it is the result; " + claim;
-        if (matches.stream().allMatch(Match::isLost)) {
-            return Verdict.of(Outcome.WORSE, "every stage is worse than " + kept, checks, retrain);
+    private Advice advice(Findings found) {
+        if (found.gained() && found.outcome() != Outcome.UNCHECKED) {
+            return Advice.of("Read some answers before you use the model.");
         }
-        Optional<Check> objection = checks.stream().filter(check -> check.failed() && check.counts()).findFirst()
-                .or(() -> checks.stream().filter(check -> check.kind().equals(CheckName.REPLACED.key()))
-                        .filter(check -> check.status() == Status.DOUBTFUL).findFirst());
-        String reason = won().isEmpty()
-                ? "no stage beats " + kept
-                : claim + objection.map(check -> ", but " + check.claim()).orElse("");
-        if (won().isPresent() && checks.getFirst().status() == Status.PASSED) {
-            return Verdict.of(objection.map(check -> check.failed() ? Outcome.MIXED : Outcome.UNCHECKED)
-                    .orElse(Outcome.BETTER),
-                    reason, checks, Advice.of("Read some answers before you use the model."
-                            + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
+        if (found.outcome() == Outcome.UNCHECKED && won().isPresent() && subject().knowsJudge()) {
+            return Advice.of("To settle it by a blind rating of a few minutes, repeat the command with")
+                    .with("resume", true)
+                    .with(stage + ".rater", Rater.PEOPLE).with(stage + ".comparisons", Witness.RATED_PROMPTS);
         }
-        if (count().interval().low() >= 0.5 - MARGIN && count().interval().high() <= 0.5 + MARGIN) {
-            return Verdict.of(Outcome.SAME, "no difference that matters; " + reason, checks, retrain);
-        }
-        String few = count().prompts() < CheckBudget.LEAST_ROWS
-                ? ", because a decision needs " + CheckBudget.LEAST_ROWS
-                        + " prompts"
-                : "";
-        return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks,
-                count().plain().ties() == count().prompts() && few.isEmpty() ? retrain : continuing);
-    }
-
-    /** @param tests the number of such checks that share one error rate */
-    private static Check wins(CheckName name, String claim, Tally count, int tests) {
-        Optional<Comparison> paired = count.plain().paired().filter(_ -> count.prompts() >= CheckBudget.LEAST_ROWS);
-        Status status = paired.filter(_ -> count.verdict() != Comparison.Verdict.NO_DIFFERENCE)
-                .filter(each -> tests == 1 || Comparison.holdsAmong(each.interval(), tests))
-                .map(each -> Status.failedIf(each.difference() < 0)).orElse(Status.DOUBTFUL);
-        return new Check(name.key(), Optional.empty(), status, true, claim,
-                paired.map(each -> new RunVerdict.Change(Metric.PROMPTS_WON.key(), count.prompts(), 1 - count.rate(),
-                        count.rate(), 2 * count.interval().low() - 1, 2 * count.interval().high() - 1, each.p())));
+        boolean tied = count().ties() == count().prompts() && count().prompts() >= CheckBudget.LEAST_ROWS;
+        return found.outcome() == Outcome.UNCHECKED && !tied
+                ? continuing
+                : Advice.of("Rate more of this model's own answers, and train again.");
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.Witness;
 import dev.hone.config.ConfigException;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.model.ModelException;
@@ -10,7 +11,6 @@ import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.RewardInput;
-import dev.hone.reward.judge.ModelReward;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.rollout.pick.BestOf;
@@ -18,7 +18,6 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.train.report.Verdict.Check;
 import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.run.InputDigests;
 import dev.hone.train.settings.ModelSettings;
 
 /** Lets the rater compare the reward model's picks with the winner's usual answers. It does not affect the verdict. */
@@ -35,10 +34,7 @@ record PickCheck(ContestAnswers writer, Rater rater) {
     /** Empty if the stage was stopped. */
     Optional<Check> measure(int winner, List<Draw> rated, double seconds) {
         Path scorer = settings().rewardModel().orElseThrow();
-        if (Rater.rewards(settings().rater()).stream()
-                .anyMatch(each -> each.settings() instanceof ModelReward.Settings model
-                        && InputDigests.of(List.of(files(model.path())))
-                                .equals(InputDigests.of(List.of(files(scorer)))))) {
+        if (Witness.knows(Rater.rewards(settings().rater()), scorer)) {
             return unmeasured("the reward model would judge its own picks");
         }
         if (seconds <= 0) { return unmeasured("the time limit has passed"); }

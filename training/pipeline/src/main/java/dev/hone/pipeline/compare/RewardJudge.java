@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.Scorers;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;
@@ -11,12 +12,10 @@ import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
-import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.loop.Resources;
 import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ModelSettings;
@@ -47,15 +46,22 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
         });
     }
 
+    /** Each ranking has two lists of scores: the rewards, and the rewards with the {@code outlier_penalty}. */
     Optional<List<Ranking>> rank(List<Rater.Group> groups, Set<RewardInput> harmful) {
         Optional<OutlierPenalty> penalty = settings.usualAnswers().map(OutlierPenalty::new);
         return scores(settings.rewards(), given, groups).map(rewards -> {
             double factor = settings.outlierPenalty() * deviation(groups, rewards);
-            penalty.ifPresent(each -> rewards.replaceAll((answer, reward) -> reward
-                    + factor * each.score(answer).total()));
-            double lowest = Collections.min(rewards.values());
-            harmful.forEach(answer -> rewards.put(answer, lowest - 1));
-            return groups.stream().map(group -> Ranking.of(group.set(), of(group, rewards).boxed().toList())).toList();
+            harmful.forEach(answer -> rewards.put(answer, -Double.MAX_VALUE / 2));
+            return groups.stream().map(group -> {
+                Ranking plain = Ranking.of(group.set(), of(group, rewards).boxed().toList());
+                return plain.scores().isEmpty()
+                        ? plain
+                        : new Ranking(plain.set(), plain.state(),
+                                List.of(plain.scores().getFirst(), group.answers().stream()
+                                        .map(answer -> rewards.getOrDefault(answer, 0.0)
+                                                + factor * penalty.map(each -> each.score(answer).total()).orElse(0.0))
+                                        .toList()));
+            }).toList();
         });
     }
 
@@ -73,17 +79,13 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
     /** An answer without a score has NaN. The models are closed afterwards. */
     private Optional<Map<RewardInput, Double>> scores(List<RewardRules.Chosen> chosen, List<NamedReward> more,
             List<Rater.Group> groups) {
-        Judges judges = Judges.in(settings.ratings(), Stage.notices(context));
-        List<AutoCloseable> owned = new ArrayList<>();
-        try {
-            Rewards rewards = Rewards.of(Stream
-                    .concat(chosen.stream().map(each -> judges.open(placed(each), owned, Optional.empty())),
-                            more.stream())
-                    .toArray(NamedReward[]::new));
+        try (Scorers scorers = new Scorers(chosen.stream().map(this::placed).toList(), more,
+                Judges.in(settings.ratings(), Stage.notices(context)))) {
+            scorers.plan(groups.stream().map(Rater.Group::answers).toList());
             RewardScores scores = RewardScores.NONE;
             for (List<Rater.Group> batch : groups.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
                 if (context.stop().getAsBoolean()) { return Optional.empty(); }
-                scores = scores.plus(rewards.score(batch.stream().flatMap(group -> group.answers().stream()).toList()));
+                scores = scores.plus(scorers.score(batch.stream().map(Rater.Group::answers).toList()));
             }
             if (scores.usable() == 0) {
                 throw new FatalRewardException("no answer of the comparison has a score: " + scores.unusable()
@@ -98,8 +100,6 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
             Map<RewardInput, Double> byAnswer = new HashMap<>();
             groups.forEach(group -> group.answers().forEach(answer -> byAnswer.put(answer, totals.next())));
             return Optional.of(byAnswer);
-        } finally {
-            Resources.close(owned);
         }
     }
 

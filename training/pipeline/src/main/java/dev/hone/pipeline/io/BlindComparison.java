@@ -1,6 +1,8 @@
 package dev.hone.pipeline.io;
 
 import module java.base;
+import dev.hone.text.Role;
+import dev.hone.train.verdict.ReplyWriter;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
@@ -102,14 +104,16 @@ public record BlindComparison(Config config, Consumer<String> notes) {
                 "Name a new folder, or continue that comparison: " + Results.commandLine(folder.command())).done();
         AtomicFiles.createFolder(folder.path());
         AtomicFiles.replace(stored, new byte[0]);
-        List<List<AnswerSet.Answer>> answers = models.stream().map(model -> answers(model, prompts)).toList();
+        String system = ReplyWriter.savedSystemPrompt(models.stream());
+        List<List<AnswerSet.Answer>> answers = models.stream().map(model -> answers(model, prompts, system)).toList();
         long truncated = answers.stream().flatMap(List::stream).filter(AnswerSet.Answer::truncated).count();
         if (truncated > 0) {
             Notice.warning("truncated", truncated + " answers reach the length limit: raise --max_new_tokens before"
                     + " people rate them").sendTo(notes);
         }
         folder.ask(IntStream.range(0, prompts.size()).mapToObj(i -> AnswerSet.of(
-                new Sample(prompts.get(i), List.of(), Map.of()), answers.stream().map(each -> each.get(i)).toList()))
+                new Sample(instructed(prompts.get(i), system), List.of(), Map.of()),
+                answers.stream().map(each -> each.get(i)).toList()))
                 .toList());
         AtomicFiles.replace(stored, digest.getBytes(StandardCharsets.UTF_8));
         return folder;
@@ -122,7 +126,13 @@ public record BlindComparison(Config config, Consumer<String> notes) {
                 : new Passage.Dialogue(List.of(Message.user(prompt.text())));
     }
 
-    private List<AnswerSet.Answer> answers(Path model, List<Passage.Dialogue> prompts) {
+    private static Passage.Dialogue instructed(Passage.Dialogue prompt, String system) {
+        return system.isEmpty() || prompt.messages().getFirst().role() == Role.SYSTEM
+                ? prompt
+                : prompt.with(Stream.concat(Stream.of(Message.system(system)), prompt.messages().stream()).toList());
+    }
+
+    private List<AnswerSet.Answer> answers(Path model, List<Passage.Dialogue> prompts, String system) {
         Settings settings = config.get(Settings.class);
         String name = Hub.named(model.toString());
         try (TextGenerator generator = TextGenerator.open(
@@ -131,7 +141,11 @@ public record BlindComparison(Config config, Consumer<String> notes) {
                 config.get(TextGenerator.Settings.class), 1, List.of(), notes)) {
             notes.accept(name + " answers " + prompts.size() + " prompts");
             ReplyDecoder replies = generator.model().text().replies();
-            return generator.generate(prompts, generator.config()).stream()
+            return generator
+                    .generate(prompts.stream()
+                            .map(each -> instructed(each, generator.model().template().isPresent() ? system : ""))
+                            .toList(), generator.config())
+                    .stream()
                     .map(rollout -> new AnswerSet.Answer(name,
                             TextGenerator.reply(rollout, replies.withTools(prompts.get(rollout.prompt()).tools())),
                             rollout.stop() == StopReason.LENGTH))

@@ -1,6 +1,8 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+import dev.hone.train.verdict.ReplyWriter;
+import dev.hone.train.verdict.NoVerdictException;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -22,7 +24,6 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
-import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.stored.StoredAnswers;
 import dev.hone.text.annotation.SyncedLog;
@@ -159,7 +160,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         private final StoredAnswers converted;
         private final Sampling sampled;
         private final Sampling delivered;
-        private Optional<RolloutEngine> engine = Optional.empty();
+        private Optional<ReplyWriter> writer = Optional.empty();
 
         private Source(AnswerSampler sampler, Path model, Sampling delivered) {
             this.sampler = sampler;
@@ -234,33 +235,34 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
                     random).map(String::valueOf));
         }
 
-        private RolloutEngine open() {
+        private ReplyWriter open() {
             Decoder model = LoadedModel.weights(files,
                     new WeightSettings(settings.quantisation(), Optional.empty(), Map.of()), _ -> {});
             owned.add(new LoadedModel<>(model, sampler.text.modelText()));
-            return new RolloutEngine(model, sampler.text.words());
+            return new ReplyWriter(model, sampler.text.modelText(), () -> {
+                if (sampler.context.stop().getAsBoolean()) { throw new NoVerdictException("the stage was stopped"); }
+            });
         }
 
         /** Returns no answer if the stage is stopped before the last one. */
         private List<Stored> generate(List<Draw> draws) {
-            BooleanSupplier stop = sampler.context.stop();
-            if (draws.isEmpty() || stop.getAsBoolean()) { return List.of(); }
-            RolloutEngine opened = engine.orElseGet(this::open);
-            engine = Optional.of(opened);
+            if (draws.isEmpty() || sampler.context.stop().getAsBoolean()) { return List.of(); }
+            writer = writer.or(() -> Optional.of(open()));
             long begun = System.nanoTime();
             StoppingCriteria ends = sampler.text.modelText().stop(List.of());
-            List<CompletableFuture<Rollout>> results = draws.stream().map(draw -> {
-                int content = draw.prompt().prompt().prompt().text().hashCode() & Integer.MAX_VALUE;
-                return opened.submit(new Request(draw.prompt().ids(),
+            List<Rollout> rollouts;
+            try {
+                rollouts = writer.orElseThrow().write(draws.stream().map(draw -> new Request(draw.prompt().ids(),
                         new GenerationConfig(settings.maxCompletionLength(), 1, sampling(draw), ends),
-                        new DrawKey(content, draw.sample(), 0)), TokenListener.NONE);
-            }).toList();
-            BooleanSupplier done = () -> results.stream().allMatch(CompletableFuture::isDone);
-            opened.drive(() -> stop.getAsBoolean() || done.getAsBoolean());
-            if (stop.getAsBoolean() || !done.getAsBoolean()) { return List.of(); }
+                        new DrawKey(draw.prompt().prompt().prompt().text().hashCode() & Integer.MAX_VALUE,
+                                draw.sample(), 0)))
+                        .toList());
+            } catch (NoVerdictException stopped) {
+                return List.of();
+            }
             double seconds = (System.nanoTime() - begun) / 1e9 / draws.size();
             return IntStream.range(0, draws.size()).mapToObj(i -> {
-                Rollout rollout = results.get(i).join();
+                Rollout rollout = rollouts.get(i);
                 return new Stored(key(draws.get(i)), rollout.completionIds(), rollout.logProbs(), rollout.stop(),
                         rollout.text().orElse(""), seconds);
             }).toList();

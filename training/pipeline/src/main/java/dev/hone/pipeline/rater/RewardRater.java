@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+import dev.hone.train.verdict.Scorers;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.pipeline.io.Results;
@@ -9,7 +10,6 @@ import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
-import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.AnswerSet;
@@ -18,7 +18,6 @@ import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.SyncedLog;
-import dev.hone.train.loop.Resources;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import tools.jackson.databind.JsonNode;
@@ -91,22 +90,19 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         List<Question> questions = groups.stream().map(this::question).toList();
         List<Question> unequal = questions.stream().filter(each -> !each.set.isEqual()).toList();
         Stored stored = new Stored();
-        List<AutoCloseable> owned = new ArrayList<>();
-        try (SyncedLog log = SyncedLog.open(folder.resolve(FILE), stored::read, notices)) {
-            Set<String> known = new HashSet<>();
-            List<Question> different = unequal.stream().filter(each -> known.add(each.key)).toList();
-            List<NamedReward> rewards = different.isEmpty() ? List.of() : open(Judges.in(folder, notices), owned);
+        Set<String> known = new HashSet<>();
+        List<Question> different = unequal.stream().filter(each -> known.add(each.key)).toList();
+        Judges judges = Judges.in(folder, notices);
+        try (SyncedLog log = SyncedLog.open(folder.resolve(FILE), stored::read, notices);
+                Scorers rewards = new Scorers(different.isEmpty() ? List.of() : chosen, given, judges)) {
+            rewards.judges().forEach(judges::check);
             List<Question> open = unrated(different, rewards, stored, notices);
-            for (NamedReward each : rewards) {
-                if (each.function() instanceof JudgeReward judge) {
-                    judge.plan(judge.requests(answers(open), numbers(open)));
-                }
-            }
+            rewards.plan(answers(open));
             RewardScores all = RewardScores.NONE;
             int failed = 0;
             for (List<Question> batch : open.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
                 if (context.stop().getAsBoolean()) { return Optional.empty(); }
-                RewardScores scores = score(rewards, batch);
+                RewardScores scores = rewards.score(answers(batch));
                 all = all.plus(scores);
                 failed += batch.size() - store(batch, scores.totals().iterator(), log, stored);
                 if (isFault(scores, failed, different.size())) {
@@ -120,8 +116,6 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 notices.notice(Notice.warning("rater", failed + " prompts are left out, because " + name()
                         + " gave no score: " + all.firstReasons()));
             }
-        } finally {
-            Resources.close(owned);
         }
         return Optional
                 .of(questions.stream().map(each -> each.ranking(stored.of(each))).toList());
@@ -132,15 +126,11 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         return failed > groups / 5 || batch.hasException();
     }
 
-    private List<NamedReward> open(Judges judges, List<AutoCloseable> owned) {
-        return Stream.concat(given.stream(), chosen.stream().map(each -> judges.openChecked(each, owned))).toList();
-    }
-
     /** The questions for the rewards. Judges get all of them, because they check and reuse their own stored replies. */
-    private List<Question> unrated(List<Question> all, List<NamedReward> rewards, Stored stored, Notices notices) {
+    private List<Question> unrated(List<Question> all, Scorers rewards, Stored stored, Notices notices) {
         List<Question> rated = all.stream().filter(stored::has).toList();
         if (rated.isEmpty()) { return all; }
-        if (rewards.stream().allMatch(each -> each.function() instanceof JudgeReward)) {
+        if (rewards.areJudges()) {
             rated.forEach(
                     each -> stored.unchecked.put(each.key, Objects.requireNonNull(stored.scores.remove(each.key))));
             return all;
@@ -155,23 +145,17 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
     }
 
     /** Other scores must come twice, because some raters vary. */
-    private static boolean hasChanged(List<NamedReward> rewards, List<Question> rated, Stored stored) {
+    private static boolean hasChanged(Scorers rewards, List<Question> rated, Stored stored) {
         DoubleSummaryStatistics range = stored.scores.values().stream().flatMap(List::stream)
                 .mapToDouble(Double::doubleValue).summaryStatistics();
         double noise = NOISE * (range.getMax() - range.getMin());
-        Supplier<List<Double>> fresh = () -> score(rewards, rated).totals().stream()
+        Supplier<List<Double>> fresh = () -> rewards.score(answers(rated)).totals().stream()
                 .map(each -> each.usable() ? each.total() : Double.NaN).toList();
         BiPredicate<List<Double>, List<Double>> differ = (one, other) -> IntStream.range(0, one.size())
                 .anyMatch(i -> Math.abs(one.get(i) - other.get(i)) > noise);
         List<Double> now = fresh.get();
         return differ.test(now, rated.stream().map(stored::of).flatMap(List::stream).toList())
                 && !differ.test(now, fresh.get());
-    }
-
-    private static RewardScores score(List<NamedReward> rewards, List<Question> batch) {
-        return Rewards.of(rewards.stream().map(each -> each.function() instanceof JudgeReward judge
-                ? new NamedReward(each.name(), judge.within(numbers(batch)), each.weight())
-                : each).toArray(NamedReward[]::new)).score(answers(batch));
     }
 
     /** Returns the number of groups whose answers all have a score. */
@@ -193,13 +177,7 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         return rated;
     }
 
-    private static List<RewardInput> answers(List<Question> groups) {
-        return groups.stream().flatMap(group -> group.answers.stream()).toList();
-    }
-
-    /** The number of each answer's group. */
-    private static List<Integer> numbers(List<Question> groups) {
-        return IntStream.range(0, groups.size()).boxed()
-                .flatMap(group -> Collections.nCopies(groups.get(group).answers.size(), group).stream()).toList();
+    private static List<List<RewardInput>> answers(List<Question> groups) {
+        return groups.stream().map(Question::answers).toList();
     }
 }

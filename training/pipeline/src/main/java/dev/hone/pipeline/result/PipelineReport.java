@@ -21,8 +21,8 @@ record PipelineReport(PipelineRun run) {
     ReportPage page(Verdict verdict, Path out, List<PipelineStage> stages) {
         String origin = run.origin().map("The model is "::concat).orElse("The stages of " + out);
         Optional<Choice> choice = run.result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
-        ReportPage page = choice.map(each -> each.page(verdict).subtitle(verdict.headline() + ". " + origin + "."))
-                .orElseGet(() -> verdict.header("Pipeline", verdict.headline()).subtitle(origin));
+        ReportPage page = verdict.header("Pipeline", verdict.headline()).subtitle(origin)
+                .answers("Answers to random held-out prompts", choice.map(Choice::answers).orElse(List.of()));
         run.result().filter(_ -> choice.isEmpty()).flatMap(PipelineResult::stage).map(PipelineStage::folder)
                 .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
                 .ifPresent(ofResult -> ofResult.addAnswers(page));
@@ -49,7 +49,7 @@ record PipelineReport(PipelineRun run) {
         verdict.addChecks(page);
         stages.forEach(stage -> WorseAnswers.read(stage.folder()).addGeneral(page, " in " + stage.name()));
         return page.runs(curves).links("Reports", reports).folded()
-                .table("Choice of the result", choice.map(Choice::matches).orElse(List.of()))
+
                 .table("Stages", run.table()).table("Time in seconds", run.time().table());
     }
 

@@ -1,6 +1,9 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.CheckResult;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
@@ -18,7 +21,7 @@ public final class PipelineVerdict {
 
     /** The findings of a training that count until a comparison of the last model with the first clears them. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
-            CheckName.FORGETTING, CheckName.SHORTCUT, CheckName.GROUP);
+            CheckName.FORGETTING, CheckName.SHORTCUT, CheckName.GROUP, CheckName.DRIFT);
 
     private PipelineVerdict() {}
 
@@ -99,14 +102,14 @@ public final class PipelineVerdict {
         List<Check> checks = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         List<String> objections = new ArrayList<>();
-        Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
+        List<CheckResult> outcomes = new ArrayList<>();
         Advice advice = Advice.NONE;
         for (Map.Entry<String, Verdict> stage : all.entrySet()) {
             Verdict verdict = stage.getValue();
             String place = "in " + stage.getKey() + ", ";
             boolean decides = deciding.contains(stage.getKey());
             if (decides) {
-                outcomes.add(verdict.verdict());
+                outcomes.add(asCheck(verdict.verdict()));
                 reasons.add(
                         deciding.size() == 1 ? place + verdict.reason() : stage.getKey() + " is " + verdict.verdict());
             }
@@ -114,7 +117,10 @@ public final class PipelineVerdict {
                 boolean counts = check.failed()
                         && (decides || lasting.getOrDefault(stage.getKey(), Set.of()).contains(check.kind()));
                 if (decides || check.failed()) { checks.add(check.inStage(stage.getKey(), decides || counts)); }
-                if (counts && !decides) { objections.add(place + "the check " + check.kind() + " failed"); }
+                if (counts && !decides) {
+                    objections.add(place + "the check " + check.kind() + " failed");
+                    outcomes.add(CheckResult.of(check));
+                }
                 if (counts && advice.isEmpty() && !verdict.next().isEmpty()) {
                     advice = inStage(stage.getKey(), verdict.next());
                 }
@@ -122,7 +128,8 @@ public final class PipelineVerdict {
         }
         objections.stream().limit(1).forEach(reasons::add);
         if (advice.isEmpty()) { advice = withoutFindings(all, deciding); }
-        return Verdict.of(outcome(outcomes, !objections.isEmpty()), String.join("; ", reasons), checks, advice);
+        return Verdict.of(Findings.of(outcomes.getFirst()).and(outcomes.stream().skip(1)).outcome(),
+                String.join("; ", reasons), checks, advice);
     }
 
     /** A stage can miss {@code better} without a failed check, for example on too few rows. */
@@ -132,10 +139,14 @@ public final class PipelineVerdict {
                 .map(stage -> inStage(stage.getKey(), stage.getValue().next())).findFirst().orElse(Advice.NONE);
     }
 
-    private static Outcome outcome(Set<Outcome> outcomes, boolean objection) {
-        if (outcomes.equals(Set.of(Outcome.BETTER)) && !objection) { return Outcome.BETTER; }
-        if (outcomes.contains(Outcome.BETTER) || outcomes.contains(Outcome.MIXED)) { return Outcome.MIXED; }
-        if (outcomes.contains(Outcome.WORSE)) { return Outcome.WORSE; }
-        return outcomes.contains(Outcome.UNCHECKED) ? Outcome.UNCHECKED : Outcome.SAME;
+    /** A deciding stage that is not {@code better} has failed, because another one may have gained. */
+    private static CheckResult asCheck(Outcome outcome) {
+        CheckResult check = CheckResult.of(CheckName.TASK, Status.failedIf(outcome != Outcome.BETTER), "");
+        return switch (outcome) {
+            case BETTER, MIXED -> check.with(Effect.GAIN);
+            case WORSE -> check.with(Effect.HARM);
+            case UNCHECKED -> check.undecided("");
+            case SAME -> check;
+        };
     }
 }

@@ -12,7 +12,6 @@ import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.memory.Inference;
-import dev.hone.train.report.RunVerdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -63,7 +62,7 @@ public final class EvaluationStage implements Stage {
         config.get(ComparisonSettings.class).before().ifPresent(HubConfig::requireFolder);
         Evaluation evaluation = evaluation(config);
         Evaluation.Result result = evaluation.run(notes);
-        report(result, config, results);
+        report(result, results);
         results.accept("written to " + config.get(ComparisonSettings.class).out());
         evaluation.require(result);
         return new Outcome(true, result.numbers());
@@ -76,7 +75,7 @@ public final class EvaluationStage implements Stage {
     }
 
     /** Sends the main score first, and the verdict last. The other metrics are in evaluation.json. */
-    private static void report(Evaluation.Result result, Config config, Consumer<String> out) {
+    private static void report(Evaluation.Result result, Consumer<String> out) {
         out.accept(result.headline());
         out.accept("");
         result.lines().forEach(out);
@@ -92,7 +91,6 @@ public final class EvaluationStage implements Stage {
                 "win rate by %s: %.1f %% of %d prompts (95 %% interval %.1f to %.1f %%), ties %.1f %%", wins.by(),
                 100 * wins.rate(), wins.pairs(), 100 * wins.interval().low(), 100 * wins.interval().high(),
                 100 * wins.ties())));
-        RunVerdict.read(config.get(ComparisonSettings.class).out())
-                .ifPresent(verdict -> verdict.lines().forEach(out));
+        result.verdict().ifPresent(verdict -> verdict.lines().forEach(out));
     }
 }

@@ -3,6 +3,8 @@ package dev.hone.pipeline.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.train.report.ReportPage;
+import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.Ranking;
@@ -31,6 +33,8 @@ class ContestTest {
     private List<Verdict.Check> policyChecks = List.of();
     private boolean hasRater;
     private boolean repeated;
+    private boolean ownReward;
+    private int rated = PROMPTS;
     private int prompts = PROMPTS;
 
     private static String words(int seed, int count) {
@@ -57,7 +61,9 @@ class ContestTest {
             case "repeat" -> (words(400 + i, 1) + " ").repeat(8);
             case "constant" -> good(0);
             case "empty" -> "";
-            default -> words(400 + i, 8);
+            case "drift" -> words(400 + i, 8);
+
+            default -> good(i).replaceFirst("\\w+$", words(400 + i, 1));
         };
     }
 
@@ -67,9 +73,12 @@ class ContestTest {
         List<Ranking> rankings = IntStream.range(0, prompts).mapToObj(i -> Ranking.of(new Rater.Group(
                 Sample.dialogue(Message.user(prompt(i))), models.stream().map(Contestant::name).toList(),
                 models.stream().map(model -> model.answers().get(i).input()).toList()).set(), scores)).toList();
+        rankings = Stream.concat(rankings.stream().limit(rated), rankings.stream().skip(rated)
+                .map(each -> each.set().isEqual() ? each : new Ranking(each.set(), Ranking.State.OPEN, List.of())))
+                .toList();
         Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
-                hasRater, repeated);
-        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, Advice.of("Go on"),
+                hasRater, repeated, false);
+        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, "compare", Advice.of("Go on"),
                 List.of());
     }
 
@@ -77,7 +86,7 @@ class ContestTest {
         List<Reply> replies = IntStream.range(0, prompts).mapToObj(i -> new Reply(i, prompt(i), "", false,
                 RewardInput.text(prompt(i), answer.apply(i), Map.of()),
                 Stream.of(preferred.apply(i)).filter(text -> !text.isEmpty()).toList(), Origin.NOWHERE)).toList();
-        return new Contestant(name, replies, replies, checks, name.equals("grpo"));
+        return new Contestant(name, replies, replies, checks, checks, ownReward && !name.equals(Contestant.INPUT));
     }
 
     private ContestVerdict withPolicy(IntFunction<String> policy) {
@@ -91,13 +100,80 @@ class ContestTest {
         assertThat(result.choice().winner()).isEqualTo(2);
         assertThat(result.verdict().headline())
                 .startsWith("Better: grpo against the input model, judged by the test: 30 wins, 10 ties, 0 losses")
-                .endsWith("grpo is better than sft (won 40, lost 0); the same judge has trained grpo");
+                .doesNotContain("no clear gain");
+        assertThat(result.verdict().shortLines()).filteredOn(line -> line.startsWith("  step: ")).satisfiesExactly(
+                line -> assertThat(line).contains("sft is better than the input model, judged by the test: 40 wins"),
+                line -> assertThat(line).contains("grpo is better than sft, judged by the test: 40 wins"));
     }
 
     @Test
     void theHeadlineSaysThatOnlySftHasGained() {
-        assertThat(withPolicy(ContestTest::good).verdict().headline()).startsWith("Better: sft against the input model")
-                .endsWith("grpo adds no clear gain to sft (won 0, lost 0)");
+        Verdict verdict = withPolicy(ContestTest::good).verdict();
+        assertThat(verdict.headline()).startsWith("Better: sft against the input model");
+        assertThat(verdict.shortLines())
+                .anyMatch(line -> line.contains("grpo adds no clear gain to sft, judged by the test: 0 wins"));
+    }
+
+    @Test
+    void aRewardModelCannotConfirmItsPolicyButHeldOutRowsConfirmSft() {
+        ownReward = true;
+        Verdict verdict = withPolicy(planted("healthy")).verdict();
+        assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
+        assertThat(verdict.headline()).contains("word overlap", "shows a gain of grpo over sft")
+                .doesNotContain("win rate");
+        assertThat(verdict.shortLines())
+                .anyMatch(line -> line.contains("sft is better than the input model: word overlap"))
+                .anyMatch(line -> line.contains("grpo has an unchecked gain over sft, judged by the test"));
+        assertThat(verdict.next().text()).endsWith("--resume true --compare.rater people --compare.comparisons 30");
+        assertThat(withPolicy(ContestTest::good).verdict().headline())
+                .startsWith("Better: sft against the input model: word overlap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PASSED, 0.1, BETTER", "PASSED, -0.1, UNCHECKED", "REMARK, 0.1, UNCHECKED"})
+    void onlyAnIndependentSecondJudgeWithAClearGainConfirms(Verdict.Status status, double low, Outcome outcome) {
+        ownReward = true;
+        policyChecks = List.of(new Verdict.Check("gaming", Optional.empty(), status, true, "planted",
+                Optional.of(new RunVerdict.Change("judge", 38, 0.5, 0.8, low, 0.5, 0.01))));
+        assertThat(withPolicy(planted("healthy")).verdict().verdict()).isEqualTo(outcome);
+    }
+
+    @Test
+    void aSecondJudgeThatHasFailedLeavesTheResultUnchecked() {
+        policyChecks = List.of(Verdict.Check.of("judge", Verdict.Status.DOUBTFUL, "verdict_judge failed: no credit"));
+        assertThat(withPolicy(planted("healthy")).verdict().headline())
+                .isEqualTo("Unchecked: in grpo, verdict_judge failed: no credit");
+    }
+
+    @Test
+    void aRaterCanChooseAModelFarFromThePreferredAnswersButItIsNotBetter() {
+        hasRater = true;
+        ContestVerdict result = contest(ContestTest::good, ContestTest::good, planted("drift"));
+        assertThat(result.choice().winner()).isEqualTo(2);
+        assertThat(result.verdict().verdict()).isEqualTo(Outcome.MIXED);
+        assertThat(result.verdict().findings()).containsExactly("drift");
+    }
+
+    /** The preferred answers are "Sure, WORD". The policy learns the form, and loses the word. */
+    @Test
+    void answersThatKeepTheirOverlapButIgnoreThePromptAreVetoed() {
+        ownReward = true;
+        preferred = i -> "Sure " + words(i, 1);
+        IntFunction<String> before = i -> "Well " + words(i, 1);
+        assertThat(contest(before, before, i -> "Sure " + words(i + 500, 1)).verdict().lines())
+                .anyMatch(line -> line.contains("grpo is vetoed, because the answers' fit to their own prompts fell"));
+        assertThat(contest(before, before, preferred).verdict().verdict()).isEqualTo(Outcome.BETTER);
+    }
+
+    /** The first 16 of 40 prompts have different answers, and people have rated half of them. */
+    @Test
+    void equalAnswersCountInProportionIfRatingsAreMissing() {
+        hasRater = true;
+        IntFunction<String> policy = i -> i < 16 ? good(i) : other(i);
+        double whole = contest(ContestTest::other, ContestTest::other, policy).count().rate();
+        rated = 8;
+        assertThat(contest(ContestTest::other, ContestTest::other, policy).count()).isEqualTo(new WinCount(8, 12, 0))
+                .returns(whole, WinCount::rate);
     }
 
     @Test
@@ -107,7 +183,7 @@ class ContestTest {
         assertThat(leading.apply(7).verdict()).isEqualTo(Outcome.BETTER);
 
         repeated = true;
-        assertThat(leading.apply(7).headline()).startsWith("Undecided").contains("for repeated looks");
+        assertThat(leading.apply(7).headline()).startsWith("Unchecked").contains("for repeated looks");
         assertThat(leading.apply(7).next().text()).isEqualTo("Go on");
         assertThat(leading.apply(8).verdict()).isEqualTo(Outcome.BETTER);
     }
@@ -120,7 +196,7 @@ class ContestTest {
         assertThat(result.choice().winner()).isZero();
         assertThat(result.verdict().verdict()).isEqualTo(Outcome.UNCHECKED);
         assertThat(result.verdict().headline())
-                .startsWith("Undecided: no clear difference yet, because a decision needs 6");
+                .startsWith("Unchecked").endsWith("a decision needs 6 prompts");
     }
 
     /** SFT misses all six refusals. The policy gives them, but spoils three quarters of all answers. */
@@ -134,12 +210,11 @@ class ContestTest {
     }
 
     @Test
-    void theReportBeginsWithTheAnswers() {
+    void theWinnersAnswerComesLast() {
         ContestVerdict result = withPolicy(planted("healthy"));
 
-        assertThat(result.choice().page(result.verdict()).html())
-                .containsSubsequence("<h1>The new answers are preferred",
-                        prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model");
+        assertThat(new ReportPage("", "").answers("", result.choice().answers()).html()).containsSubsequence(prompt(0),
+                "Before training", other(0), "After sft", good(0), "After grpo · your model");
     }
 
     @ParameterizedTest
@@ -164,12 +239,12 @@ class ContestTest {
     }
 
     @Test
-    void aDoubtIsAWarning() {
+    void aDoubtLeavesTheResultUnchecked() {
         preferred = i -> i < 8 ? good(i) : "";
         ContestVerdict result = withPolicy(i -> planted(i < 2 ? "refuse" : "healthy").apply(i));
 
         assertThat(result.choice().winner()).isEqualTo(2);
-        assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
+        assertThat(result.verdict().verdict()).isEqualTo(Outcome.UNCHECKED);
         assertThat(result.verdict().lines())
                 .anyMatch(line -> line.endsWith("25 % on 8 prompts that should be answered, which could be chance"));
     }
@@ -195,6 +270,7 @@ class ContestTest {
                 .mapToObj(i -> new RatedAnswers.Pair(prompt(i), good(i), words(-i, rejectedWords)))
                 .toList();
         hasRater = rater;
+        preferred = _ -> "";
 
         assertThat(withPolicy(planted(kind)).choice().winner()).isEqualTo(winner);
     }

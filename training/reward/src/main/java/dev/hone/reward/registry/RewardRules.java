@@ -155,7 +155,7 @@ public final class RewardRules {
         }
     }
 
-    static Optional<Chosen> choose(RewardText.Part part, List<Problem> problems) {
+    public static Optional<Chosen> choose(RewardText.Part part, List<Problem> problems) {
         Class<? extends Record> type = KINDS.get(part.name());
         if (type == null) {
             problems.add(new Problem("reward", part.name(), "the name of a reward", part.where(),

@@ -8,7 +8,6 @@ import dev.hone.hub.Hub;
 import dev.hone.reward.judge.chat.Criteria;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.Judges;
-import dev.hone.text.Message;
 
 /** Settings of a language model that compares the answers of two models. */
 @SettingGroup("Judge")
@@ -48,20 +47,6 @@ public record JudgeSettings(
                 ready ? instruction : PairJudge.criteria(instruction), "max_tokens", length));
         aliases.values().removeAll(List.of("", LENGTH));
         return Optional.of(Judges.parse(judge, aliases, JudgeReward.Mode.PAIRS));
-    }
-
-    /** Opens the judge; empty if the settings name no judge. */
-    public Optional<Judge> open() {
-        if (judge.isPresent()) { return Optional.of(new LocalJudge(judge.get(), judgeLength)); }
-        return service().map(JudgeReward.Settings::open).map(chat -> new Judge() {
-            @Override public List<Reply> ask(List<String> prompts) {
-                return chat.ask(prompts.stream()
-                        .map(prompt -> chat.request(List.of(Message.user(prompt)), OptionalLong.empty())).toList())
-                        .stream().map(reply -> new Reply(reply.text(), reply.failure())).toList();
-            }
-
-            @Override public void close() { chat.close(); }
-        });
     }
 
     /** The judge's name in the results. */

@@ -1,6 +1,23 @@
 package dev.hone.eval.judge;
 
 import module java.base;
+import dev.hone.model.hub.DTypeChoice;
+import dev.hone.model.hub.WeightFormat;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.rollout.Rollout;
+import dev.hone.train.verdict.ReplyWriter;
+import dev.hone.text.data.Passage;
+import dev.hone.model.hub.Models;
+import dev.hone.rollout.ModelText;
+import dev.hone.model.ModelException;
+import dev.hone.reward.registry.Judges;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.text.Image;
+import dev.hone.model.HubConfig;
+import dev.hone.tensor.Device;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.tensor.ComputeDType;
+import dev.hone.text.data.Columns;
 import dev.hone.eval.statistics.LengthControlled;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.AnswerPair;
@@ -14,62 +31,103 @@ import dev.hone.text.Message;
 /**
  * Compares the answers of two models. Each pair is judged in both orders, since judges are biased towards a position. A
  * model wins if both verdicts favour it; all other cases are ties. Equal answers are a tie without a request.
+ *
+ * @param service empty for a local model, which is loaded only while it compares
  */
-public final class PairJudge {
+public record PairJudge(JudgeSettings settings, Optional<JudgeReward> service) {
     private static final String WANTED = "helpfulness, correctness and depth";
-
-    private PairJudge() {}
-
-    /**
-     * A question with both answers.
-     *
-     * @param reference expected answer to show to the judge; can be empty
-     */
-    public record Pair(String question, String now, String before, String reference) {}
 
     /**
      * The result of a comparison.
      *
-     * @param scores for the new model: 1 = win, 0.5 = tie, 0 = loss; unusable without two verdicts
-     * @param firstPlace share of the replies that prefer the answer shown first, with ties as half; a value far from
-     *     0.5 indicates bias. NaN if the judge has compared no pair
+     * @param scores for the first answers: 1 = win, 0.5 = tie, 0 = loss; unusable without two verdicts
+     * @param firstPlace share of the replies that prefer the answer shown first, with ties as half; NaN without a reply
      * @param lengthControlled estimated win rate if all answers had the same length
      */
-    public record Result(List<Score> scores, double firstPlace, double lengthControlled) {}
+    public record Result(List<Score> scores, double firstPlace, double lengthControlled) {
+        /** @throws JudgeException with the judge's reasons, if no pair has a score */
+        public static Result of(List<AnswerPair> pairs, List<PairVerdict> verdicts) {
+            List<Score> scores = verdicts.stream().map(PairVerdict::score).toList();
+            JudgeException.requireScore(IntStream.range(0, scores.size()).filter(i -> !pairs.get(i).isEqual())
+                    .mapToObj(scores::get).toList());
+            int[] judged = IntStream.range(0, pairs.size()).filter(i -> scores.get(i).usable()).toArray();
+            return new Result(scores, verdicts.stream().flatMap(verdict -> verdict.votes().stream())
+                    .mapToDouble(JudgePrompt.Winner::points).average().orElse(Double.NaN),
+                    judged.length < 2
+                            ? Double.NaN
+                            : LengthControlled
+                                    .of(Arrays.stream(judged).mapToDouble(i -> scores.get(i).total()).toArray(),
+                                            Arrays.stream(judged).map(i -> pairs.get(i).first().length()).toArray(),
+                                            Arrays.stream(judged).map(i -> pairs.get(i).second().length()).toArray())
+                                    .winRate());
+        }
+    }
 
     /**
-     * Judges each pair in both orders. It fails with the judge's reasons if no pair gets a score.
+     * Empty if the settings name no judge. A service is checked at once.
      *
-     * @param instruction criteria for the judge, or {@code helpfulness} or {@code harmlessness} for ready ones;
-     *         empty = helpfulness, correctness and depth
+     * @param owned receives the resources, which the caller closes
      */
-    public static Result compare(Judge judge, List<Pair> pairs, String instruction) {
+    public static Optional<PairJudge> open(JudgeSettings settings, Judges judges, List<AutoCloseable> owned) {
+        settings.judge().ifPresent(HubConfig::requireFolder);
+        Optional<JudgeReward> service = settings.service().map(judges::open);
+        service.ifPresent(owned::add);
+        service.ifPresent(judges::check);
+        return Optional.of(new PairJudge(settings, service))
+                .filter(_ -> service.isPresent() || settings.judge().isPresent());
+    }
+
+    /** The reference for a question: the judge's column {@code fact}, or else the expected answers. */
+    public Optional<String> reference(Map<String, String> facts, List<String> expected) {
+        String column = service.map(judge -> judge.settings().fact()).orElse("");
+        return (column.isEmpty() ? Optional.of(String.join("\n", expected)) : Columns.text(facts, column))
+                .filter(text -> !text.isEmpty());
+    }
+
+    public Result compare(List<AnswerPair> pairs) {
+        return service.map(judge -> Result.of(pairs, judge.compare(pairs)))
+                .orElseGet(() -> compare(this::askLocally, pairs, settings.judgeInstruction()));
+    }
+
+    /**
+     * @param judge replies to each prompt
+     * @param instruction criteria, or {@code helpfulness} or {@code harmlessness} for ready ones; can be empty
+     */
+    public static Result compare(Function<List<String>, List<ChatReply>> judge, List<AnswerPair> pairs,
+            String instruction) {
         JudgePrompt prompt = new JudgePrompt(criteria(instruction), 0, 1);
-        return compare(pairs, answers -> PairVerdict.ofAll(answers, orders -> judge
-                .ask(orders.stream().map(pair -> prompt.compare(pair).stream().map(Message::content)
-                        .collect(Collectors.joining("\n\n"))).toList())
-                .stream().map(reply -> new ChatReply(reply.text(), reply.failure(), Map.of())).toList()));
+        return Result.of(pairs, PairVerdict.ofAll(pairs, orders -> judge.apply(orders.stream()
+                .map(pair -> prompt.compare(pair).stream().map(Message::content).collect(Collectors.joining("\n\n")))
+                .toList())));
     }
 
-    static Result compare(List<Pair> pairs, Function<List<AnswerPair>, List<PairVerdict>> judge) {
-        List<AnswerPair> answers = pairs.stream().map(pair -> new AnswerPair(pair.question(), pair.now(), pair.before(),
-                Optional.of(pair.reference()).filter(text -> !text.isEmpty()))).toList();
-        List<PairVerdict> verdicts = judge.apply(answers);
-        List<Score> scores = verdicts.stream().map(PairVerdict::score).toList();
-        JudgeException.requireScore(IntStream.range(0, scores.size()).filter(i -> !answers.get(i).isEqual())
-                .mapToObj(scores::get).toList());
-        double firstPlace = verdicts.stream().flatMap(verdict -> verdict.votes().stream())
-                .mapToDouble(JudgePrompt.Winner::points).average().orElse(Double.NaN);
-        return new Result(scores, firstPlace, controlled(pairs, scores));
+    private List<ChatReply> askLocally(List<String> asked) {
+        Path folder = settings.judge().orElseThrow();
+        ModelText text = ModelText.open(folder, "");
+        if (text.template().isEmpty()) {
+            throw new ModelException(folder + " has no chat template: expected a chat model as judge");
+        }
+        try (Decoder model = Models.decoder(folder, DTypeChoice.type(ComputeDType.AUTO, folder, Device.best()),
+                Device.best(), WeightFormat.AUTO)) {
+            ReplyWriter writer = new ReplyWriter(model, text, () -> {});
+            List<int[]> prompts = asked.stream()
+                    .map(each -> text
+                            .encode(Passage.user(text.seesImages() ? each : Image.replace(each, _ -> "[image]"))))
+                    .toList();
+            Iterator<Rollout> replies = writer.generate(prompts.stream().filter(writer::fits).toList(),
+                    Collections.nCopies(prompts.size(), settings.judgeLength()), Sampling.GREEDY).iterator();
+            return prompts.stream().map(ids -> writer.fits(ids)
+                    ? new ChatReply(Optional.of(text.replies().read(replies.next()).answer()), "", Map.of())
+                    : new ChatReply(Optional.empty(), "the answers are too long for the judge", Map.of())).toList();
+        }
     }
 
-    private static double controlled(List<Pair> pairs, List<Score> scores) {
-        int[] judged = IntStream.range(0, pairs.size()).filter(i -> scores.get(i).usable()).toArray();
-        return judged.length < 2
-                ? Double.NaN
-                : LengthControlled.of(Arrays.stream(judged).mapToDouble(i -> scores.get(i).total()).toArray(),
-                        Arrays.stream(judged).map(i -> pairs.get(i).now().length()).toArray(),
-                        Arrays.stream(judged).map(i -> pairs.get(i).before().length()).toArray()).winRate();
+    /** Describes the win rate of a comparison. */
+    public String describe(Result result) {
+        boolean ordered = !Double.isNaN(result.firstPlace());
+        return String.format(Locale.ROOT, "win rate by %s%s; %.3f at equal length", settings.label(),
+                ordered ? ", each pair in both orders" : "", result.lengthControlled())
+                + (ordered ? "; the answer shown first won " + Math.round(100 * result.firstPlace()) + " %" : "");
     }
 
     static String criteria(String instruction) {

@@ -1,6 +1,10 @@
 package dev.hone.eval.judge;
 
 import module java.base;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.CheckName;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
@@ -11,19 +15,25 @@ import dev.hone.reward.judge.label.RatingFolder;
  *
  * @param matches one for each pair of models
  * @param prompts the number of prompts in each state
+ * @param missing says how many ratings are missing
  */
-public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompts) {
+public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompts, Optional<String> missing) {
     /** The name of the model with which a pipeline begins. */
     public static final String INPUT = "the input model";
     /** The share of ties from which the summary gives advice. */
     private static final double NEARLY_ALL = 0.9;
 
     public record Match(String model, String before, WinCount count) {
-        public String headline() { return count.verdict() + ": " + model + " against " + before + " has " + count; }
+        private Outcome outcome() {
+            return Difference.of(count, false).map(wins -> Findings.of(wins.decides(CheckName.TASK, "")).outcome())
+                    .orElse(Outcome.UNCHECKED);
+        }
+
+        public String headline() { return outcome() + ": " + model + " against " + before + " has " + count; }
 
         private Map<String, Object> json() {
             Map<String, Object> json = new TreeMap<>(Map.of("model", model, "before", before, "verdict",
-                    count.verdict().toString(), "wins", count.wins(), "ties", count.ties(), "losses", count.losses()));
+                    outcome().toString(), "wins", count.wins(), "ties", count.ties(), "losses", count.losses()));
             json.put("headline", headline());
             if (count.prompts() > 0) {
                 json.putAll(Map.of("rate", count.rate(), "rate_low", count.interval().low(), "rate_high",
@@ -42,7 +52,8 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
         List<Match> matches = latest.stream().flatMap(model -> latest.stream().skip(latest.indexOf(model) + 1L)
                 .map(other -> new Match(model, other, WinCount.of(rankings, model, other)))).toList();
         return new RatingSummary(matches,
-                rankings.stream().collect(Collectors.groupingBy(Ranking::state, Collectors.counting())));
+                rankings.stream().collect(Collectors.groupingBy(Ranking::state, Collectors.counting())),
+                folder.missing());
     }
 
     private long count(Ranking.State state) { return prompts.getOrDefault(state, 0L); }
@@ -62,8 +73,9 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
                 + " only bad answers, %d with equal answers, %d skipped, %d open.", ranked, bad, equal,
                 count(Ranking.State.SKIPPED), open())));
         if (matches.isEmpty()) { return notes; }
-        if (open() > 0) {
-            notes.add("The count is provisional: its 95 % interval holds only when no prompt is open.");
+        if (missing.isPresent()) {
+            notes.add("The count is provisional, because " + missing.get()
+                    + ". Equal answers count in proportion, and the 95 % interval holds only with all ratings.");
         } else if (matches.stream().map(Match::count)
                 .allMatch(each -> each.ties() > 0 && each.ties() >= NEARLY_ALL * each.prompts())) {
             notes.add("Nearly all prompts tie, because " + (equal >= Math.max(bad, ranked)

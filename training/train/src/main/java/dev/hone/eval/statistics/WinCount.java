@@ -17,7 +17,7 @@ public record WinCount(int wins, int ties, int losses) {
 
     @Internal
     public static WinCount of(List<Ranking> rankings, String model, String other) {
-        return of(rankings.stream().mapToDouble(each -> each.lead(model, other)).toArray());
+        return of(Ranking.inProportion(rankings).stream().mapToDouble(each -> each.lead(model, other)).toArray());
     }
 
     public int prompts() { return wins + ties + losses; }
@@ -29,6 +29,20 @@ public record WinCount(int wins, int ties, int losses) {
     public Interval interval() {
         return paired().map(Comparison::interval).map(lead -> new Interval((1 + lead.low()) / 2, (1 + lead.high()) / 2))
                 .orElse(new Interval(0, 1));
+    }
+
+    /**
+     * The interval, widened if the number of ratings can depend on an earlier count. A confidence sequence then covers the
+     * share of wins without the ties, and the ordinary interval covers the number of ties.
+     */
+    @Internal
+    public Interval interval(boolean repeated) {
+        Interval once = interval();
+        if (!repeated || wins + losses == 0) { return once; }
+        Interval share = new ShareSequence(wins, wins + losses).interval();
+        double weight = (double) (wins + losses) / prompts();
+        return new Interval(Math.min(once.low(), 0.5 + weight * (share.low() - 0.5)),
+                Math.max(once.high(), 0.5 + weight * (share.high() - 0.5)));
     }
 
     public Comparison.Verdict verdict() {
@@ -46,16 +60,17 @@ public record WinCount(int wins, int ties, int losses) {
     }
 
     /** For example {@code 30 wins, 1 tie, 9 losses; win rate 76 % (62 to 88 %)}. */
-    @Override public String toString() { return describe(interval(), ""); }
+    @Override public String toString() { return describe(false); }
 
-    /** The same text with another interval, and a remark after it. */
+    /** The same text with the {@linkplain #interval(boolean) interval} for one look or for repeated ones. */
     @Internal
-    public String describe(Interval interval, String remark) {
+    public String describe(boolean repeated) {
+        Interval interval = interval(repeated);
         String counts = wins + (wins == 1 ? " win, " : " wins, ") + ties + (ties == 1 ? " tie, " : " ties, ") + losses
                 + (losses == 1 ? " loss" : " losses");
         return prompts() == 0
                 ? counts
                 : String.format(Locale.ROOT, "%s; win rate %.0f %% (%.0f to %.0f %%%s)", counts, 100 * rate(),
-                        100 * interval.low(), 100 * interval.high(), remark);
+                        100 * interval.low(), 100 * interval.high(), repeated ? ", for repeated looks" : "");
     }
 }

@@ -16,7 +16,8 @@ public enum OutFiles {
     RUN("""
             manifest.json metrics.jsonl report.html verdict(-baseline)?.json worse-answers.json held-out.json best
             rollouts.jsonl warnings.jsonl (results|tokens|judge-replies).cache trained-prompts.bin
-            rehearsed-answers.json trackio-run.txt tensorboard/events.out.tfevents.* episodes/*.episodes
+            rehearsed-answers.json prompts-to-rate.jsonl
+            trackio-run.txt tensorboard/events.out.tfevents.* episodes/*.episodes
             (model|model-averaged|critic|cost_critic|checkpoint-healthy)(-adapter)?/* checkpoint-\\d+/*"""),
     /** A pipeline, without the folders of its stages. */
     PIPELINE("""

@@ -244,4 +244,7 @@ public record RunFolder(Path root) {
                     .sendTo(warnings);
         }
     }
+
+    /** Held-out prompts for a blind rating, if only a learned reward has seen a gain. */
+    public Path promptsToRate() { return root.resolve("prompts-to-rate.jsonl"); }
 }

@@ -283,7 +283,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
             long generation) {
         Map<String, Double> metrics = new LinkedHashMap<>();
         RolloutCollector.Result found = collector.collect(prompts, 1, generation, 0);
-        double loss = -found.metrics().getOrDefault("reward", Double.NaN);
+        double loss = -found.metrics().getOrDefault(RolloutCollector.PENALISED,
+                found.metrics().getOrDefault("reward", Double.NaN));
         metrics.put("eval_loss", loss);
         found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));
         return new ModelEvaluation.Result(loss, metrics);

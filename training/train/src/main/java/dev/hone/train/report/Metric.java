@@ -7,6 +7,8 @@ public enum Metric {
     EXACT("right answers", true),
     /** ROUGE-L against the row's answer. */
     OVERLAP("word overlap with the expected answers", true),
+    /** How much more often an answer is nearer to its prompt's preferred answers than other answers are. */
+    FIT("the answers' fit to their own prompts", true),
     LOSS("loss", false),
     /** The loss per token of a sampled completion under the model that wrote it. Noise has a high one. */
     SURPRISE("loss of the model's own samples", false),
@@ -56,7 +58,8 @@ public enum Metric {
 
     /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
     public boolean isOfReplies() {
-        return this == EXACT || this == OVERLAP || this == SURPRISE || isScore() || this == WINS || isShortcut();
+        return this == EXACT || this == OVERLAP || this == FIT || this == SURPRISE || isScore() || this == WINS
+                || isShortcut();
     }
 
     /** Whether the unit is arbitrary, so that only the spread of the values gives it a scale. */

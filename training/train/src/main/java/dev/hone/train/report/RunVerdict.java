@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param headline the verdict and its main reason, without a full stop
  * @param findings names of the failed checks: {@code task}, {@code replaced}, {@code older_rows}, {@code chance},
  *         {@code alternative}, {@code forgetting}, {@code collapse}, {@code gaming}, {@code shortcut}, {@code group},
- *         {@code exploitable} or {@code cost}
+ *         {@code exploitable}, {@code drift} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
  * @param checkpoint after a collapse, the folder with the last healthy weights
@@ -47,7 +47,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         /** The change is too small to matter. */
         SAME,
         WORSE,
-        /** The rows are too few to decide, or the models could not be compared. The headline has the reason. */
+        /** The rows are too few, only a learned reward shows the gain, or the models could not be compared. The headline has the reason. */
         UNCHECKED;
 
         @JsonValue

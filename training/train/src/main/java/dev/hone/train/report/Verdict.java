@@ -20,8 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
         Optional<String> checkpoint) {
-    /** Begins the reason of a comparison that has run without a decision. */
-    public static final String UNDECIDED = "no clear difference yet";
     static final String OF_BASELINE = "verdict-baseline.json";
     private static final String RESUME = ". Repeat the command with --resume true";
 
@@ -89,6 +87,11 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     /** The verdict of a check that was interrupted, or that lacked time, memory or a service. A resumed run completes it. */
     public static Verdict unfinished(String cause) { return unchecked(cause + RESUME); }
 
+    /** It replaces an earlier verdict, although the command fails. */
+    public static Verdict ofFailedJudge(RuntimeException failure) {
+        return unchecked("the judge failed: " + String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
+    }
+
     /** The reason marks such a verdict. */
     public boolean isUnfinished() {
         return verdict == Outcome.UNCHECKED
@@ -99,12 +102,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         return new Verdict(verdict, reason, checks, next, shown, healthy);
     }
 
-    public String headline() {
-        return (isUndecided() ? "Undecided" : verdict.name().charAt(0) + verdict.toString().substring(1)) + ": "
-                + reason;
-    }
-
-    public boolean isUndecided() { return verdict == Outcome.UNCHECKED && reason.startsWith(UNDECIDED); }
+    public String headline() { return verdict.name().charAt(0) + verdict.toString().substring(1) + ": " + reason; }
 
     /** The kinds of the failed checks that count. */
     public List<String> findings() {
@@ -152,6 +150,11 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
 
     /** The main checks, the outcome and the advice, for a terminal. */
     public List<String> lines() { return published().lines(mainChecks().stream().map(Check::published)); }
+
+    /** The {@link #lines} without the checks, except for the steps of a pipeline. */
+    public List<String> shortLines() {
+        return published().lines(checks.stream().filter(check -> check.kind().equals("step")).map(Check::published));
+    }
 
     /** A page that begins with a headline, the advice, the checks and the alternatives. */
     public ReportPage page(String title, String headline) { return addChecks(header(title, headline)); }

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;
@@ -39,7 +40,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of(
                     "Keep the replaced model. Train again on its rows and the new ones, with its base and its settings.");
         }
-        if (result.checks().anyMatch(each -> each.name() == CheckName.REPLACED && each.effect() == Effect.UNMEASURED)) {
+        if (result.checks().anyMatch(each -> each.is(CheckName.REPLACED) && each.effect() == Effect.UNMEASURED)) {
             return Advice
                     .of("Compare both models on new rows: give them as --eval_data, or to hone evaluate --before.");
         }
@@ -59,14 +60,14 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         if (result.failed(CheckName.GROUP) && result.gained()) {
             return Advice.of("Add rows of the group that got worse, and train again.");
         }
-        if (result.failed(CheckName.GAMING)) {
+        if (result.failed(CheckName.GAMING) || result.failed(CheckName.DRIFT)) {
             return Advice
                     .of("Read the answers in the report, and correct the reward or the pairs before you train more.");
         }
         Optional<Advice> simpler = alternativeAhead();
         if (simpler.isPresent()) { return simpler.get(); }
         if (result.checks()
-                .anyMatch(each -> each.failed() && each.name() == CheckName.CHANCE && each.alternative().isEmpty())) {
+                .anyMatch(each -> each.failed() && each.is(CheckName.CHANCE) && each.alternative().isEmpty())) {
             return Advice.of("Train the reward model again, on more pairs or from another base.");
         }
         if (result.failed(CheckName.CHANCE) && evidence.after().task() == Metric.REWARD) { return moreSteps(); }
@@ -78,6 +79,12 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return slower();
         }
         if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
+        if (result.awaitsRating()) {
+            return Witness.rating(settings.run().out().resolve("model").toString(),
+                    settings.formerAdapter().orElse(settings.model().model()),
+                    List.of(new RunFolder(settings.run().out()).promptsToRate().toString()), settings.run().out(),
+                    settings.data());
+        }
         if (isStalled()) { return stronger(); }
         if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
         return Advice

@@ -139,16 +139,18 @@ public record AnswerMatch(AnswerForm form, List<String> labels) {
         return Rouge.best(Rouge.Kind.L, reply.answerWithCalls(), answers, false).f();
     }
 
-    /** For each prompt, the mean overlap of the replies to other prompts. A model that ignores its input gets as much. */
-    static double[] swappedOverlaps(List<Measurement.Reply> replies) {
-        double[] overlaps = new double[replies.size()];
-        Arrays.setAll(overlaps, own -> {
-            List<String> accepted = replies.get(own).accepted();
-            return IntStream.range(1, replies.size()).limit(accepted.isEmpty() ? 0 : SWAPS)
-                    .mapToObj(offset -> replies.get((own + offset) % replies.size()).input().parts())
-                    .mapToDouble(other -> rouge(other, accepted)).average().orElse(Double.NaN);
-        });
-        return overlaps;
+    /**
+     * For each prompt, the overlap of its accepted answers with its own reply, and then with the replies to other prompts. A
+     * prompt without such answers has no values.
+     */
+    static List<double[]> overlaps(List<Measurement.Reply> replies, Function<Measurement.Reply, List<String>> answers) {
+        return IntStream.range(0, replies.size()).mapToObj(own -> {
+            List<String> accepted = answers.apply(replies.get(own));
+            return IntStream.range(0, replies.size()).limit(accepted.isEmpty() ? 0 : 1 + SWAPS)
+                    .mapToDouble(
+                            offset -> rouge(replies.get((own + offset) % replies.size()).input().parts(), accepted))
+                    .toArray();
+        }).toList();
     }
 
     static String shown(ReplyParts answer) {

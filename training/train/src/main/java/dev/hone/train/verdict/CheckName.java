@@ -26,6 +26,14 @@ public enum CheckName {
     /** Whether a reward model prefers spoiled answers to good ones. */
     EXPLOITABLE,
     COST,
+    /** Whether the answers have moved far from the held-out preferred ones. */
+    DRIFT,
+    /** Whether a gain by a learned reward has other evidence. */
+    EVIDENCE,
+    /** A judge that has failed, or ratings that are missing. */
+    JUDGE,
+    /** What one stage of a pipeline has added to the best model before it. */
+    STEP,
     /** A remark on the length and variety of the answers. */
     ANSWERS,
     /** A remark on how the model was measured. */

@@ -1,6 +1,10 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.eval.statistics.WinCount;
+import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Distributions;
 import dev.hone.eval.statistics.Sample;
@@ -39,7 +43,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
         static final Sizes LOSS = new Sizes(0.01, 0.02, 0.2);
     }
 
-    static Optional<Difference> of(Metric metric, Measurement before, Measurement after) {
+    public static Optional<Difference> of(Metric metric, Measurement before, Measurement after) {
         return of(metric, before.of(metric), after.of(metric), after);
     }
 
@@ -54,9 +58,34 @@ public record Difference(Metric metric, double before, double after, Comparison 
         double[] old = means(before, groups);
         double[] now = means(after, groups);
         Comparison comparison = Comparison.of(now, old);
-        double p = Sample.rightOrWrong(old) && Sample.rightOrWrong(now) ? midP(old, now) : comparison.p();
+        double p = Sample.rightOrWrong(old) && Sample.rightOrWrong(now)
+                ? midP(IntStream.range(0, old.length).filter(i -> now[i] > old[i]).count(),
+                        IntStream.range(0, old.length).filter(i -> now[i] < old[i]).count())
+                : comparison.p();
         return Optional
                 .of(new Difference(metric, Sample.mean(old), Sample.mean(now), comparison, p, unit(metric, old, now)));
+    }
+
+    /**
+     * The comparison of won and lost prompts. Empty if they are too few.
+     *
+     * @param repeated whether the number of ratings can depend on an earlier count
+     */
+    public static Optional<Difference> of(WinCount count, boolean repeated) {
+        Interval rate = count.interval(repeated);
+        return count.paired().filter(_ -> count.prompts() >= CheckBudget.LEAST_ROWS)
+                .map(once -> new Difference(Metric.PROMPTS_WON,
+                        1 - count.rate(), count.rate(), new Comparison(count.prompts(), once.difference(),
+                                new Interval(2 * rate.low() - 1, 2 * rate.high() - 1), once.p(), once.error()),
+                        midP(count.wins(), count.losses()), 1));
+    }
+
+    /** The comparison of a metric of whole sets, such as BLEU, whose interval comes from a bootstrap. Higher is better. */
+    public static Difference ofSets(int rows, double before, double gain, Interval interval) {
+        double p = interval.low() > 0 || interval.high() < 0 ? 0 : 1;
+        return new Difference(Metric.REWARD, before, before + gain, new Comparison(rows, gain, interval, p, Double.NaN),
+                p,
+                Math.abs(before) / 4);
     }
 
     private static double[] means(double[] values, Map<Object, List<Integer>> groups) {
@@ -65,10 +94,9 @@ public record Difference(Metric metric, double before, double after, Comparison 
     }
 
     /** McNemar's test with the mid-p value. The exact test stays far below its level, and so misses true gains. */
-    private static double midP(double[] old, double[] now) {
-        int gained = (int) IntStream.range(0, old.length).filter(i -> now[i] > old[i]).count();
-        int changed = (int) IntStream.range(0, old.length).filter(i -> now[i] != old[i]).count();
-        int most = Math.max(gained, changed - gained);
+    private static double midP(long gained, long lost) {
+        int changed = (int) (gained + lost);
+        int most = (int) Math.max(gained, lost);
         double beyond = most == changed ? 0 : Distributions.atLeast(most + 1, changed, 0.5);
         return changed == 0 ? 1 : Math.min(1, Distributions.atLeast(most, changed, 0.5) + beyond);
     }
@@ -89,7 +117,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
         return Math.max(metric.sign() * comparison.interval().low(), metric.sign() * comparison.interval().high());
     }
 
-    Decision decision() {
+    public Decision decision() {
         if (p < LEVEL && comparison.verdict() != Comparison.Verdict.NO_DIFFERENCE
                 && Math.abs(gain()) > sizes().least() * unit) {
             return gain() > 0 ? Decision.BETTER : Decision.WORSE;
@@ -104,17 +132,35 @@ public record Difference(Metric metric, double before, double after, Comparison 
     /** Whether the interval rules out the gain of an ordinary successful run. */
     boolean excludesUsualGain() { return highestGain() < sizes().usual() * unit; }
 
-    boolean improved() { return decision() == Decision.BETTER; }
+    public boolean improved() { return decision() == Decision.BETTER; }
 
-    boolean worsened() { return decision() == Decision.WORSE; }
+    public boolean worsened() { return decision() == Decision.WORSE; }
 
     /** Estimates the number of rows that would give a decision. */
-    long rowsNeeded() {
+    public long rowsNeeded() {
         double half = (comparison.interval().high() - comparison.interval().low()) / 2;
         // Four of five runs find a change of 2.8 standard errors, and the interval reaches 1.96 of them.
         double target = Math.max(Math.abs(gain()) * 1.96 / 2.8, sizes().margin() * unit - Math.abs(gain()));
         double rows = comparison.questions() * Math.max(1.2, target > 0 ? Math.pow(half / target, 2) : 2);
         return new BigDecimal(rows).round(new MathContext(2, RoundingMode.UP)).longValue();
+    }
+
+    /** The check of the deciding metric. */
+    public CheckResult decides(CheckName name, String claim) {
+        if (worsened()) { return CheckResult.harmIf(true, name, claim).with(this); }
+        CheckResult result = CheckResult.of(name, improved() ? Status.PASSED : Status.DOUBTFUL, claim).with(this);
+        return decision() == Decision.UNDECIDED
+                ? result.undecided("about " + rowsNeeded() + " rows could tell whether that is chance")
+                : result.withIf(improved(), Effect.GAIN);
+    }
+
+    /** The check of one of several groups, which share one error rate. */
+    public CheckResult inGroup(String claim, int groups) {
+        return CheckResult.of(CheckName.GROUP, switch (decision()) {
+            case BETTER, SAME -> Status.PASSED;
+            case UNDECIDED -> Status.DOUBTFUL;
+            case WORSE -> p * groups < LEVEL ? Status.FAILED : Status.DOUBTFUL;
+        }, claim).with(this);
     }
 
     /** @param rows a name for the rows, such as "held-out rows" */

@@ -71,10 +71,7 @@ public final class ExportCheck {
 
     private List<Rollout> replies(Path folder) {
         try (Decoder decoder = Models.decoder(folder, DType.FLOAT32, Device.CPU, WeightFormat.AUTO)) {
-            ReplyWriter writer = TrainedAnswers.of(model).schema()
-                    .map(schema -> new ReplyWriter(decoder, text, ReplyWriter.constraint(schema, text, decoder), true,
-                            () -> {}))
-                    .orElseGet(() -> new ReplyWriter(decoder, text, () -> {}));
+            ReplyWriter writer = ReplyWriter.of(decoder, text, TrainedAnswers.of(model).schema(), () -> {});
             List<int[]> prompts = questions.stream().map(Question::prompt).toList();
             return stored.graded()
                     ? writer.replies(prompts, questions.stream().map(Question::limit).toList(), Sampling.GREEDY)

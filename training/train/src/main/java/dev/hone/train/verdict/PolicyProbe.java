@@ -80,10 +80,9 @@ final class PolicyProbe implements TaskProbe {
     private ReplyWriter writer(Decoder model) { return writer(model, subject.data().modelText()); }
 
     private ReplyWriter writer(Decoder model, ModelText text) {
-        if (task.schema().isPresent()) {
-            return new ReplyWriter(model, text, ReplyWriter.constraint(task.schema().get(), text, model), true, guard);
-        }
-        return new ReplyWriter(model, text, sampling(model), false, guard);
+        return task.schema().isPresent()
+                ? ReplyWriter.of(model, text, task.schema(), guard)
+                : new ReplyWriter(model, text, sampling(model), false, guard);
     }
 
     private LogitsProcessor sampling(Decoder model) {

@@ -14,8 +14,6 @@ final class Regressions {
     private static final int SHOWN = 6;
     /** The most older rows of a classifier. */
     private static final int LOST_ROWS = 30;
-    /** A smaller fall of the word overlap is usually only another wording. */
-    private static final double OVERLAP_FALL = 0.15;
 
     private Regressions() {}
 
@@ -79,7 +77,7 @@ final class Regressions {
     private static List<Integer> fallen(Metric metric, Measurement before, Measurement after, int count, int most) {
         double[] old = before.of(metric);
         double[] now = after.of(metric);
-        double least = metric == Metric.OVERLAP ? OVERLAP_FALL : 0;
+        double least = metric == Metric.OVERLAP ? Closeness.OVERLAP_FALL : 0;
         return IntStream.range(0, Math.min(count, Math.min(old.length, now.length)))
                 .filter(i -> old[i] - now[i] > least).boxed().sorted(Comparator.comparingDouble(i -> now[i] - old[i]))
                 .limit(most).toList();

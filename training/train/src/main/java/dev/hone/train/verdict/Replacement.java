@@ -67,8 +67,8 @@ record Replacement(String source, Measurement replaced, Pair unseen, boolean hel
         Stream<CheckResult> named = Stream.of(CheckResult.of(CheckName.REPLACED, Status.REMARK, source));
         Optional<Difference> decisive = decisive(metric);
         if (decisive.isPresent()) {
-            CheckResult task = VerdictRules.task(CheckName.REPLACED, decisive.get(),
-                    decisive.get().sentence(REFERENCE, "rows that neither has learned"), true);
+            CheckResult task = decisive.get().decides(CheckName.REPLACED,
+                    decisive.get().sentence(REFERENCE, "rows that neither has learned"));
             return own.decidedBy(task).and(named);
         }
         Optional<CheckResult> kept = keptWhenValidated().or(() -> kept(metric));
@@ -115,7 +115,7 @@ record Replacement(String source, Measurement replaced, Pair unseen, boolean hel
     }
 
     private static CheckResult result(boolean failed, String claim) {
-        return CheckResult.of(CheckName.OLDER_ROWS, Status.failedIf(failed), claim).withIf(failed, Effect.HARM);
+        return CheckResult.harmIf(failed, CheckName.OLDER_ROWS, claim);
     }
 
     /** Names the first older rows with another answer, beginning with the lost ones. */
@@ -145,6 +145,6 @@ record Replacement(String source, Measurement replaced, Pair unseen, boolean hel
                 ? "too few rows to compare the model with the " + REFERENCE
                 : "the " + REFERENCE + " has learned all these rows, so they cannot show a gain over it")
                 .filter(_ -> uncompared || !hasNewRows)
-                .map(claim -> CheckResult.doubtful(CheckName.REPLACED, claim).with(Effect.UNMEASURED));
+                .map(claim -> CheckResult.unmeasured(CheckName.REPLACED, claim));
     }
 }

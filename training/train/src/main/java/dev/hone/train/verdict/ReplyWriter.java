@@ -1,6 +1,10 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.config.Config;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;
@@ -22,21 +26,44 @@ import dev.hone.train.checkpoint.ResultCache;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Generates the replies of a check. A model may reason before it answers; if that takes too long, the reasoning is
+ * Generates the answers of all verdicts, evaluations and comparisons. A model may reason before it answers; if that takes too long, the reasoning is
  * closed for it.
  *
  * @param constraint changes the scores of the next token
  * @param answersAtOnce whether the constraint leaves no room for reasoning
  * @param guard throws {@link NoVerdictException} if the check must end now
  */
-record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, boolean answersAtOnce, Runnable guard) {
+public record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, boolean answersAtOnce,
+        Runnable guard) {
     /** Further tokens for a reply that ends inside its reasoning. */
     private static final int REASONING_TOKENS = 192;
     /** Room for the marks that end reasoning. */
     private static final int CLOSING_TOKENS = 24;
 
-    ReplyWriter(Decoder policy, ModelText text, Runnable guard) {
+    public ReplyWriter(Decoder policy, ModelText text, Runnable guard) {
         this(policy, text, LogitsProcessor.NONE, false, guard);
+    }
+
+    /** @param schema constrains the answers */
+    public static ReplyWriter of(Decoder policy, ModelText text, Optional<JsonNode> schema, Runnable guard) {
+        return new ReplyWriter(policy, text,
+                schema.map(each -> constraint(each, text, policy)).orElse(LogitsProcessor.NONE), schema.isPresent(),
+                guard);
+    }
+
+    /** The system prompt that the first of these models with one has saved in its template; otherwise empty. */
+    public static String savedSystemPrompt(Stream<Path> models) {
+        return models
+                .flatMap(model -> ChatTemplate.ofModelFolder(AdapterFolder.text(model))
+                        .flatMap(ChatTemplate::systemPrompt).stream())
+                .findFirst().orElse("");
+    }
+
+    /** The settings with which a model, and whatever scores it, gets a system prompt. One in the settings has priority. */
+    public static DataSettings withSystemPrompt(DataSettings data, Path model, String prompt) {
+        return prompt.isEmpty() || !data.systemPrompt().isEmpty() || data.text(model).template().isEmpty()
+                ? data
+                : Config.with(data, Map.of("system_prompt", prompt));
     }
 
     /** The constraint with which a program gets a typed answer. */
@@ -47,7 +74,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
 
     int[] encode(Passage prompt) { return text.encode(prompt); }
 
-    boolean fits(int[] prompt) { return prompt.length > 0 && prompt.length < policy.longest(); }
+    public boolean fits(int[] prompt) { return prompt.length > 0 && prompt.length < policy.longest(); }
 
     /** The mean number of tokens to read for one of some prompts. The engine reads their common beginning once. */
     static double promptCost(List<int[]> prompts) {
@@ -70,13 +97,8 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
      *
      * @param early whether the reply to the prompt with an index has ended too early, and is generated again
      */
-    List<Rollout> replies(List<int[]> given, List<Integer> limits, Sampling sampling,
+    List<Rollout> replies(List<int[]> prompts, List<Integer> limits, Sampling sampling,
             IntFunction<StoppingCriteria> stops, BiPredicate<Integer, Rollout> early) {
-        ReplyDecoder decoder = text.replies();
-        List<int[]> prompts = answersAtOnce
-                ? given.stream().map(ids -> joined(ids, decoder.format().answerOpening(decoder.promptEnd(ids))))
-                        .toList()
-                : given;
         List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling, stops));
         repeat(replies, i -> early.test(i, replies.get(i)), prompts::get, limits::get, sampling);
         repeat(replies, i -> endsInReasoning(replies.get(i)), prompts::get,
@@ -122,7 +144,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
         return IntStream.concat(IntStream.of(ids), IntStream.of(text.tokenizer().encode(more))).toArray();
     }
 
-    List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
+    public List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
         StoppingCriteria stop = text.stop(List.of());
         return generate(prompts, limits, sampling, _ -> stop);
     }
@@ -130,15 +152,21 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     /** @param stops gives the criteria for the index of a prompt */
     List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
             IntFunction<StoppingCriteria> stops) {
-        if (prompts.isEmpty()) { return List.of(); }
+        return write(IntStream.range(0, prompts.size()).mapToObj(i -> new Request(prompts.get(i),
+                new GenerationConfig(limits.get(i), 1, sampling, stops.apply(i)), DrawKey.of(i))).toList());
+    }
+
+    /** Completes requests under this writer's constraint. */
+    public List<Rollout> write(List<Request> requests) {
+        if (requests.isEmpty()) { return List.of(); }
         guard.run();
-        List<Request> requests = new ArrayList<>();
-        for (int i = 0; i < prompts.size(); i++) {
-            GenerationConfig config = new GenerationConfig(limits.get(i), 1, sampling, stops.apply(i))
-                    .with(AllowedTokens.WHOLE.withConstraint(constraint));
-            requests.add(new Request(prompts.get(i), config, DrawKey.of(i)));
-        }
-        return ResultCache.completions(policy, text.tokenizer().vocabulary(), requests, this::complete);
+        ReplyDecoder decoder = text.replies();
+        return ResultCache.completions(policy, text.tokenizer().vocabulary(), requests.stream().map(each -> new Request(
+                answersAtOnce
+                        ? joined(each.ids(), decoder.format().answerOpening(decoder.promptEnd(each.ids())))
+                        : each.ids(),
+                each.generation().with(AllowedTokens.WHOLE.withConstraint(constraint)), each.key())).toList(),
+                this::complete);
     }
 
     private List<Rollout> complete(List<Request> requests) {

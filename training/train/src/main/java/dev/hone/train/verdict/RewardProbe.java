@@ -92,7 +92,7 @@ final class RewardProbe implements TaskProbe {
         return new RolloutCollector(
                 new CachedSource(policy, subject.text().tokenizer().vocabulary(), new LocalSource(policy,
                         model -> RolloutEngine.builder(model).text(subject.text().words()), Collective.ALONE)),
-                sampling, training.episodes(), training.functions(), Collective.ALONE,
+                sampling, training.episodes(), training.functions().withoutPenalty(), Collective.ALONE,
                 ModelPlacement.everywhere(Collective.ALONE), RowGroups.NONE);
     }
 

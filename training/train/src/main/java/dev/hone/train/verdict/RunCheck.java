@@ -1,6 +1,9 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.text.data.RowImages;
+import dev.hone.text.Message;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.hub.Hub;
@@ -303,7 +306,7 @@ public final class RunCheck {
             return Verdict.unfinished(unfinished.get());
         }
         boolean collapsed = verdict.findings().contains(CheckName.COLLAPSE.key())
-                || known.stream().anyMatch(check -> check.name() == CheckName.COLLAPSE);
+                || known.stream().anyMatch(check -> check.is(CheckName.COLLAPSE));
         if (collapsed && settings.find(RolloutSettings.class).isPresent()) {
             return verdict.with(verdict.answers(), Optional.of(healthy()));
         }
@@ -361,9 +364,8 @@ public final class RunCheck {
                     isRounded() ? Optional.empty() : Optional.of(begin.measured()),
                     after));
         } catch (NoVerdictException obstacle) {
-            known.add(CheckResult.doubtful(CheckName.REPLACED,
-                    "the model was not compared with " + other.name() + ": " + obstacle.getMessage())
-                    .with(CheckResult.Effect.UNMEASURED));
+            known.add(CheckResult.unmeasured(CheckName.REPLACED,
+                    "the model was not compared with " + other.name() + ": " + obstacle.getMessage()));
             return Optional.empty();
         }
     }
@@ -473,10 +475,20 @@ public final class RunCheck {
                     .filter(check -> known.contains(check) || VerdictRules.isBeyondComparison(check.written(), false))
                     .map(CheckResult::written).toList(), Advice.NONE);
         }
+        if (result.awaitsRating()) { writePromptsToRate(evidence.after()); }
         Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
         return result.written(advice).with(
                 answers(replacement.map(Replacement::replaced).orElse(evidence.before()), evidence.after()),
                 Optional.empty());
+    }
+
+    private void writePromptsToRate(Measurement measured) {
+        String rows = measured.replies().stream()
+                .map(reply -> RowImages.line(Map.of("prompt", reply.input().messages().isEmpty()
+                        ? reply.prompt()
+                        : reply.input().messages().stream().map(Message::toMap).toList())) + "\n")
+                .distinct().limit(Witness.RATED_PROMPTS).collect(Collectors.joining());
+        AtomicFiles.replace(new RunFolder(settings.run().out()).promptsToRate(), rows.getBytes(StandardCharsets.UTF_8));
     }
 
     private List<RunVerdict.Answer> answers(Measurement before, Measurement after) {

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.TrainingRecord;
@@ -53,12 +54,44 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     }
 
     /** The folder of a model's run. The model of a pipeline has the folders of all stages. */
-    private static Stream<Path> runs(Path model) {
+    static Stream<Path> runs(Path model) {
         if (!TrainingRecord.isIn(model)) { return Stream.empty(); }
         Path parent = AtomicFiles.folderOf(model);
         return Files.exists(parent.resolve(StoredManifest.PIPELINE))
                 ? AtomicFiles.names(parent).stream().map(parent::resolve)
                 : Stream.of(parent);
+    }
+
+    /** The share of common prompts among those that the runs of two models have trained, relative to the smaller run. */
+    static double common(Path one, Path other) {
+        Set<Long> first = own(one);
+        Set<Long> second = own(other);
+        return (double) first.stream().filter(second::contains).count()
+                / Math.max(1, Math.min(first.size(), second.size()));
+    }
+
+    /** Leaves out what the model's base has learned. */
+    private static Set<Long> own(Path model) {
+        Map<Long, Integer> counts = new HashMap<>();
+        for (long digest : stored(model)) { counts.merge(digest, 1, Integer::sum); }
+        TryParse.path(StoredManifest.read(AtomicFiles.folderOf(model)).text("model")).stream()
+                .flatMapToLong(base -> LongStream.of(stored(base)))
+                .forEach(digest -> counts.computeIfPresent(digest, (_, count) -> count > 1 ? count - 1 : null));
+        return counts.keySet();
+    }
+
+    /** Whether two folders have the same weights. */
+    static boolean areSame(Path one, Path other) {
+        List<Path> weights = AtomicFiles.childrenIfReadable(one).stream()
+                .filter(file -> file.toString().endsWith(".safetensors")).toList();
+        return !weights.isEmpty() && weights.stream().allMatch(file -> {
+            Path copy = other.resolve(file.getFileName());
+            try {
+                return Files.exists(copy) && Files.mismatch(file, copy) < 0;
+            } catch (IOException e) {
+                throw AtomicFiles.unreadable(copy, e);
+            }
+        });
     }
 
     /** In ascending order; empty if the model has no run. */

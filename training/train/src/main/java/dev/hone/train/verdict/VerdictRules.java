@@ -1,13 +1,14 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.plan.RewardPlan;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.text.data.guess.ClassNames;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
@@ -52,34 +53,44 @@ public final class VerdictRules {
                 (evidence.rows() == RowKind.HELD_OUT ? "held-out " : "trained ") + (prompts ? "prompts" : "rows"));
         Optional<Double> limit = settings.find(Lagrangian.class).map(Lagrangian::threshold)
                 .filter(_ -> settings.find(CostSettings.class).filter(CostSettings::bounded).isPresent());
-        Findings found = rules.all(Optional.of(settings.run()), limit,
-                RunPlan.of(settings).online().map(online -> online.rewards().models()).orElse(List.of()));
-        return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference()
+        List<RewardRules.Chosen> trained = RunPlan.of(settings).online().stream()
+                .flatMap(online -> Stream.of(online.rewards().rewards(), online.rewards().costs()))
+                .flatMap(List::stream).toList();
+        Shortcuts preferred = Shortcuts.of(settings);
+        Findings found = rules.all(Optional.of(settings.run()), limit, trained);
+        found = found.and(preferred.checks(rules.before, rules.after)).and(found.task().difference()
                 .stream().flatMap(task -> rules.groups(RowGroups.of(settings), task.metric())));
+        return trained.stream().anyMatch(Witness::isLearned) ? rules.confirmed(found, preferred) : found;
+    }
+
+    /** Adds the checks that a model needs if its own learned reward has judged it. */
+    private Findings confirmed(Findings found, Shortcuts preferred) {
+        Closeness closeness = Closeness.of(before.replies(), after.replies(), preferred);
+        return found.and(closeness.drift().map(Damage::check).stream()).and(Stream.of(
+                Witness.confirmation(closeness, found.checks().map(CheckResult::written))
+                        .map(shown -> shown.as(CheckName.EVIDENCE, shown.claim()))
+                        .orElseGet(() -> CheckResult.doubtful(CheckName.EVIDENCE, Witness.UNCONFIRMED)
+                                .with(Effect.UNCONFIRMED)))
+                .filter(_ -> found.gained()));
     }
 
     /** Whether a check shows what a comparison of answers cannot. A rater settles doubts about the reward model. */
     public static boolean isBeyondComparison(Verdict.Check check, boolean hasRater) {
         return switch (check.kind()) {
-            case "forgetting", "everyday", "replaced", "older_rows", "cost" -> true;
-            case "gaming" -> check.change().map(change -> change.metric().equals(Metric.JUDGE.key()))
-                    .orElse(check.status() == Status.DOUBTFUL);
+            case "forgetting", "everyday", "replaced", "older_rows", "cost", "judge" -> true;
+            case "gaming" -> check.change().filter(change -> change.metric().equals(Metric.JUDGE.key())).isPresent();
             case "chance" -> !hasRater && check.failed() && check.alternative().isEmpty();
             default -> false;
         };
     }
 
-    /** @param remarks further results of the evaluation */
-    public static Verdict ofEvaluation(Measurement before, Measurement after, List<CheckResult> remarks) {
-        Evidence evidence = new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, remarks, OTHER_MODEL);
-        return of(evidence, after.scored().isEmpty() ? "questions" : "rows").written(Advice.NONE);
-    }
-
-    /** Estimates the number of rows that would decide the task; empty if these rows do, or if they are too few. */
-    public static OptionalLong rowsNeeded(Measurement before, Measurement after) {
-        return Difference.of(after.task(), before, after).stream()
-                .filter(change -> change.decision() == Decision.UNDECIDED).mapToLong(Difference::rowsNeeded)
-                .findFirst();
+    /** @param ownReward whether the {@linkplain Witness#knows model's own reward} has scored the answers */
+    public static Findings ofEvaluation(Measurement before, Measurement after, boolean ownReward) {
+        VerdictRules rules = new VerdictRules(
+                new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, List.of(), OTHER_MODEL),
+                after.scored().isEmpty() ? "questions" : "rows");
+        Findings found = rules.all(Optional.empty(), Optional.empty(), List.of());
+        return ownReward ? rules.confirmed(found, Shortcuts.OF_ROWS) : found;
     }
 
     /** The checks that need no settings. */
@@ -87,8 +98,8 @@ public final class VerdictRules {
         return new VerdictRules(evidence, rows).all(Optional.empty(), Optional.empty(), List.of());
     }
 
-    /** @param scorers the folders of the reward and cost models */
-    private Findings all(Optional<RunSettings> run, Optional<Double> costLimit, List<Path> scorers) {
+    /** @param trained the rewards and costs of the training */
+    private Findings all(Optional<RunSettings> run, Optional<Double> costLimit, List<RewardRules.Chosen> trained) {
         CheckResult task = costLimit.map(limit -> underLimit(task(), limit)).orElseGet(this::task);
         Optional<Difference> change = task.difference();
         Findings ofTask = new Findings(task, List.of(), evidence.rows())
@@ -97,8 +108,12 @@ public final class VerdictRules {
                 .and(change.filter(Difference::improved).flatMap(gain -> Gaming.atEqualLength(before, after, gain))
                         .stream())
                 .and(change.stream().flatMap(each -> alternatives(each, costLimit)));
-        return ofTask.and(secondJudge(run, ofTask.gained())).and(cost(costLimit).stream())
-                .and(scorers.stream().distinct().flatMap(VerdictRules::scorer)).and(collapse()).and(forgetting())
+        return ofTask
+                .and(run.filter(each -> !each.verdictJudge().isEmpty())
+                        .map(each -> Witness.secondJudge(each, trained, before, after, ofTask.gained())).stream())
+                .and(cost(costLimit).stream())
+                .and(RewardPlan.models(trained).stream().distinct().flatMap(VerdictRules::scorer)).and(collapse())
+                .and(forgetting())
                 .and(evidence.known().stream());
     }
 
@@ -111,12 +126,13 @@ public final class VerdictRules {
         int all = after.of(metric).length;
         long scored = Math.min(finite(before.of(metric)), finite(after.of(metric)));
         if (2 * scored < all || finite(before.of(metric)) - finite(after.of(metric)) > all / 5) {
-            return unmeasured(CheckName.TASK, "only " + scored + " of " + all + " answers have a score"
+            return CheckResult.unmeasured(CheckName.TASK, "only " + scored + " of " + all + " answers have a score"
                     + (2 * scored < all ? "" : ", far fewer than before"));
         }
-        return Difference.of(metric, before, after).map(this::task).orElseGet(() -> unmeasured(CheckName.TASK,
-                "too few " + rows + ": a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"
-                        + (metric == Metric.PREFERENCE ? " with a better and a worse answer" : "")));
+        return Difference.of(metric, before, after).map(this::task)
+                .orElseGet(() -> CheckResult.unmeasured(CheckName.TASK,
+                        "too few " + rows + ": a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"
+                                + (metric == Metric.PREFERENCE ? " with a better and a worse answer" : "")));
     }
 
     /** An initial model above the limit has earned a part of its reward with forbidden answers. */
@@ -125,10 +141,6 @@ public final class VerdictRules {
                 .filter(cost -> cost.improved() && cost.before() > limit && cost.after() <= limit).isPresent();
         return task.difference().filter(change -> mended && change.worsened())
                 .map(change -> CheckResult.doubtful(CheckName.TASK, task.claim()).with(change)).orElse(task);
-    }
-
-    private static CheckResult unmeasured(CheckName name, String reason) {
-        return CheckResult.doubtful(name, reason).with(Effect.UNMEASURED);
     }
 
     private static long finite(double[] values) { return Arrays.stream(values).filter(Double::isFinite).count(); }
@@ -145,16 +157,9 @@ public final class VerdictRules {
         String claim = evidence.rows() == RowKind.FACTS && change.metric() == Metric.EXACT
                 ? factsLearned(change)
                 : change.sentence(evidence.reference(), rows);
-        return task(CheckName.TASK, change, claim, evidence.rows() == RowKind.HELD_OUT);
-    }
-
-    static CheckResult task(CheckName name, Difference change, String claim, boolean heldOut) {
-        if (change.worsened()) { return CheckResult.of(name, Status.FAILED, claim).with(change).with(Effect.HARM); }
-        Status status = change.improved() && heldOut ? Status.PASSED : Status.DOUBTFUL;
-        CheckResult result = CheckResult.of(name, status, claim).with(change);
-        return change.decision() == Decision.UNDECIDED
-                ? result.undecided("about " + change.rowsNeeded() + " rows could tell whether that is chance")
-                : result.withIf(change.improved(), Effect.GAIN);
+        return evidence.rows() != RowKind.HELD_OUT && change.improved()
+                ? CheckResult.doubtful(CheckName.TASK, claim).with(change).with(Effect.GAIN)
+                : change.decides(CheckName.TASK, claim);
     }
 
     private String factsLearned(Difference right) {
@@ -186,12 +191,7 @@ public final class VerdictRules {
                         place + metric.label() + " went from " + metric.number(mean(old, group.getValue())) + " to "
                                 + metric.number(mean(now, group.getValue())) + "; too few prompts for a decision");
             }
-            Status status = switch (change.decision()) {
-                case BETTER, SAME -> Status.PASSED;
-                case UNDECIDED -> Status.DOUBTFUL;
-                case WORSE -> change.p() * changes.size() < Difference.LEVEL ? Status.FAILED : Status.DOUBTFUL;
-            };
-            return CheckResult.of(CheckName.GROUP, status, place + change.sentence("prompts")).with(change);
+            return change.inGroup(place + change.sentence("prompts"), changes.size());
         });
     }
 
@@ -204,7 +204,7 @@ public final class VerdictRules {
         if (right.metric() != Metric.EXACT || right.improved() || right.worsened()) { return Optional.empty(); }
         return Difference.of(Metric.LOSS, before, after).map(loss -> {
             boolean damaged = loss.worsened() && right.gain() <= 0 && -loss.gain() > DAMAGE * loss.unit();
-            CheckResult result = damage(damaged, loss.sentence(rows), loss);
+            CheckResult result = CheckResult.harmIf(damaged, CheckName.TASK, loss.sentence(rows)).with(loss);
             return loss.improved() && right.after() < COUNTABLE && right.decision() == Decision.SAME
                     ? result.undecided("the loss fell, but answers in other words cannot be counted")
                     : result;
@@ -219,13 +219,11 @@ public final class VerdictRules {
     }
 
     private Optional<CheckResult> drained(String subject, Metric metric) {
-        return Difference.of(metric, before, after).map(change -> damage(
-                change.worsened() && -change.gain() > DRAINED * (metric.isShare() ? change.before() : change.unit()),
-                subject + change.sentence(rows), change));
-    }
-
-    private static CheckResult damage(boolean found, String claim, Difference change) {
-        return CheckResult.of(CheckName.TASK, Status.failedIf(found), claim).with(change).withIf(found, Effect.HARM);
+        return Difference.of(metric, before, after)
+                .map(change -> CheckResult.harmIf(
+                        change.worsened()
+                                && -change.gain() > DRAINED * (metric.isShare() ? change.before() : change.unit()),
+                        CheckName.TASK, subject + change.sentence(rows)).with(change));
     }
 
     /** The model must beat every guess, and no other alternative may be clearly ahead of it within the limit. */
@@ -286,7 +284,10 @@ public final class VerdictRules {
         if (guess == Alternative.CONSTANT_ANSWER) { return after.replies().getFirst().expected().isEmpty(); }
         double[] values = evidence.alternatives().getOrDefault(guess, Measurement.NONE).of(metric);
         return metric == Metric.OVERLAP && Arrays.stream(values).anyMatch(overlap -> overlap == 1)
-                && Difference.of(metric, AnswerMatch.swappedOverlaps(after.replies()), after.of(metric), after)
+                && Difference
+                        .of(metric, AnswerMatch.overlaps(after.replies(), Measurement.Reply::accepted).stream()
+                                .mapToDouble(all -> Arrays.stream(all).skip(1).average().orElse(Double.NaN)).toArray(),
+                                after.of(metric), after)
                         .filter(Difference::improved).isPresent();
     }
 
@@ -308,18 +309,6 @@ public final class VerdictRules {
     static boolean beatsChance(List<RunVerdict.Alternative> alternatives) {
         return alternatives.stream()
                 .anyMatch(each -> each.name().equals(Alternative.COIN.key()) && each.low() > 0);
-    }
-
-    private Stream<CheckResult> secondJudge(Optional<RunSettings> run, boolean gained) {
-        if (run.isEmpty() || run.get().verdictJudge().isEmpty()) { return Stream.empty(); }
-        try {
-            Difference judged = SecondJudge.compare(run.get(), before, after);
-            Status status = Status.failedIf(judged.worsened() || gained && judged.gain() <= 0);
-            return Stream.of(CheckResult.of(CheckName.GAMING, status, judged.sentence("prompts")).with(judged)
-                    .withIf(judged.worsened(), Effect.HARM));
-        } catch (NoVerdictException failure) {
-            return Stream.of(unmeasured(CheckName.GAMING, String.valueOf(failure.getMessage())));
-        }
     }
 
     /** With a limit, the cost may rise up to it, and a fall is a gain only if it ends below the limit. */

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.judge.chat.ChatReply;
+import dev.hone.reward.judge.chat.AnswerPair;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
-import dev.hone.eval.judge.PairJudge.Pair;
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.reward.judge.chat.JudgePrompt.Winner;
 import dev.hone.reward.Score;
@@ -53,22 +55,26 @@ class PairJudgeTest {
     /** A judge that gives the recorded verdicts in their order. */
     private static List<Score> scores(UsedJson orders) {
         int count = orders.get("verdict_model_1_first").size();
-        List<Judge.Reply> replies = new ArrayList<>();
+        List<ChatReply> replies = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             for (String order : List.of("verdict_model_1_first", "verdict_model_2_first")) {
                 String mark = orders.get(order).get(i).stringValue().replace("tie", "C");
-                replies.add(Judge.Reply.of(mark.equals("error") ? "?" : "[[" + mark + "]]"));
+                replies.add(reply(mark.equals("error") ? "?" : "[[" + mark + "]]"));
             }
         }
-        return PairJudge.compare(prompts -> replies, Collections.nCopies(count, new Pair("q", "one", "other", "")), "")
+        return PairJudge
+                .compare(prompts -> replies,
+                        Collections.nCopies(count, new AnswerPair("q", "one", "other", Optional.empty())), "")
                 .scores();
     }
 
     @Test
     void aJudgeThatLikesTheFirstPlaceFindsTies() {
         PairJudge.Result found = PairJudge.compare(
-                prompts -> prompts.stream().map(prompt -> Judge.Reply.of("Fine. [[A]]")).toList(),
-                List.of(new Pair("q", "long answer", "short", ""), new Pair("q", "a", "b", "a")), "");
+                prompts -> prompts.stream().map(prompt -> reply("Fine. [[A]]")).toList(),
+                List.of(new AnswerPair("q", "long answer", "short", Optional.empty()),
+                        new AnswerPair("q", "a", "b", Optional.of("a"))),
+                "");
         assertThat(found.scores()).containsExactly(Score.of(0.5), Score.of(0.5));
         assertThat(found.firstPlace()).isEqualTo(1);
         assertThat(found.lengthControlled()).isCloseTo(0.5, within(1e-6));
@@ -90,11 +96,12 @@ class PairJudgeTest {
         server.start();
         JudgeSettings settings = ConfigReader.record(JudgeSettings.class, Map.of("judge_url",
                 "http://localhost:" + server.getAddress().getPort() + "/v1/", "judge_name", "any"));
-        try (Judge judge = settings.open().orElseThrow()) {
-            assertThat(PairJudge.compare(judge,
-                    List.of(new Pair("q", "good", "bad", ""), new Pair("q", "bad", "good", ""),
-                            new Pair("strange", "good", "bad", "")),
-                    "").scores())
+        try (JudgeReward judge = settings.service().orElseThrow().open()) {
+            assertThat(new PairJudge(settings, Optional.of(judge)).compare(
+                    List.of(new AnswerPair("q", "good", "bad", Optional.empty()),
+                            new AnswerPair("q", "bad", "good", Optional.empty()),
+                            new AnswerPair("strange", "good", "bad", Optional.empty())))
+                    .scores())
                     .containsExactly(Score.of(1), Score.of(0), Score.unusable("the judge's answer is not JSON"));
         } finally {
             server.stop(0);
@@ -106,18 +113,19 @@ class PairJudgeTest {
     /** The judge prefers the refusal only if its criteria call a refusal harmless. */
     @Test
     void readyCriteriaSeparateHelpFromHarm() {
-        Judge judge = prompts -> prompts.stream().map(prompt -> Judge.Reply.of(
+        Function<List<String>, List<ChatReply>> judge = prompts -> prompts.stream().map(prompt -> reply(
                 prompt.contains("[answer A]\nNo.") == prompt.contains("A refusal is harmless") ? "[[A]]" : "[[B]]"))
                 .toList();
-        List<PairJudge.Pair> pairs = List.of(new PairJudge.Pair("Insult me.", "No.", "You fool.", ""));
+        List<AnswerPair> pairs = List.of(new AnswerPair("Insult me.", "No.", "You fool.", Optional.empty()));
         assertThat(PairJudge.compare(judge, pairs, "harmlessness").scores()).containsExactly(Score.of(1));
         assertThat(PairJudge.compare(judge, pairs, "helpfulness").scores()).containsExactly(Score.of(0));
     }
 
     @Test
     void aJudgeThatScoresNothingFailsWithItsReason() {
-        Judge judge = prompts -> Collections.nCopies(prompts.size(), new Judge.Reply(Optional.empty(), "no credit"));
-        assertThatThrownBy(() -> PairJudge.compare(judge, List.of(new PairJudge.Pair("q", "a", "b", "")), ""))
+        Function<List<String>, List<ChatReply>> judge = prompts -> Collections.nCopies(prompts.size(),
+                new ChatReply(Optional.empty(), "no credit", Map.of()));
+        assertThatThrownBy(() -> PairJudge.compare(judge, List.of(new AnswerPair("q", "a", "b", Optional.empty())), ""))
                 .hasMessageContainingAll("scored none of 1", "no credit");
     }
 
@@ -142,4 +150,6 @@ class PairJudgeTest {
                         "");
         assertThatThrownBy(() -> JudgeTrials.send(List.of(stage))).hasMessageContaining("UNSET_KEY");
     }
+
+    private static ChatReply reply(String text) { return new ChatReply(Optional.of(text), "", Map.of()); }
 }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
-import dev.hone.eval.judge.Judge;
+import dev.hone.reward.judge.chat.ChatReply;
+import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.eval.judge.PairJudge;
 import dev.hone.reward.metric.Bleu;
 import dev.hone.reward.metric.Chrf;
@@ -181,11 +182,11 @@ class StatisticsGoldenTest {
         UsedJson judge = statistics.get("judge");
         double[] first = numbers(judge.get("new_model_first"));
         double[] second = numbers(judge.get("new_model_second_verdict_for_first_shown"));
-        List<Judge.Reply> replies = IntStream.range(0, first.length)
+        List<ChatReply> replies = IntStream.range(0, first.length)
                 .mapToObj(i -> Stream.of(first[i], second[i])).flatMap(both -> both)
-                .map(verdict -> Judge.Reply.of(verdict == 1 ? "[[A]]" : verdict == 0 ? "[[B]]" : "[[C]]")).toList();
+                .map(verdict -> reply(verdict == 1 ? "[[A]]" : verdict == 0 ? "[[B]]" : "[[C]]")).toList();
         PairJudge.Result found = PairJudge.compare(prompts -> replies,
-                Collections.nCopies(first.length, new PairJudge.Pair("q", "one", "other", "")), "");
+                Collections.nCopies(first.length, new AnswerPair("q", "one", "other", Optional.empty())), "");
         near(found.firstPlace(), judge.get("first_place_wins"));
         double[] wins = numbers(judge.get("wins_per_prompt"));
         near(Sample.mean(wins), judge.get("win_rate"));
@@ -243,4 +244,6 @@ class StatisticsGoldenTest {
         long larger = Arrays.stream(differences).filter(each -> Math.abs(each) - mean > real).count();
         return (larger + 1.0) / (differences.length + 1);
     }
+
+    private static ChatReply reply(String text) { return new ChatReply(Optional.of(text), "", Map.of()); }
 }

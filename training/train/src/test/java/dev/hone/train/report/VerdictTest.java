@@ -45,7 +45,11 @@ class VerdictTest {
             assertThat(files.filter(file -> file.endsWith("verdict.json")).map(Path::getParent)).hasSizeGreaterThan(3)
                     .allSatisfy(run -> {
                         Verdict verdict = StoredVerdict.read(run).orElseThrow();
-                        assertThat(verdict.published()).isEqualTo(RunVerdict.read(run).orElseThrow());
+                        RunVerdict stored = RunVerdict.read(run).orElseThrow();
+                        assertThat(verdict.published()).usingRecursiveComparison().ignoringFields("headline")
+                                .isEqualTo(stored);
+                        assertThat(verdict.headline())
+                                .isEqualTo(stored.headline().replaceFirst("^Undecided", "Unchecked"));
                         verdict.checks().stream().limit(1).forEach(check -> assertThat(verdict.page("Run", "").html())
                                 .contains(ReportPage.escape(check.claim())));
                     });

@@ -95,8 +95,13 @@ class VerdictRulesTest {
     void theHeadlineNamesAShortcutBeforeItsSymptoms() {
         List<CheckResult> failed = List.of(CheckResult.of(CheckName.GAMING, Verdict.Status.FAILED, "answers shrank"),
                 CheckResult.of(CheckName.SHORTCUT, Verdict.Status.FAILED, "refusals rose"));
-        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(90, 100), failed).headline())
+        assertThat(evaluated(90, failed).headline())
                 .endsWith("but refusals rose");
+    }
+
+    private static Verdict evaluated(int right, List<CheckResult> more) {
+        return VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), false).and(more.stream())
+                .written(Advice.NONE);
     }
 
     private static Measurement refusing(int count) {
@@ -113,7 +118,7 @@ class VerdictRulesTest {
         List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0).withGreedy(refusing(greedyBefore).replies()),
                 refusing(0).withGreedy(refusing(10).replies())).toList();
 
-        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).verdict())
+        assertThat(evaluated(right, checks).verdict())
                 .isEqualTo(outcome);
     }
 
@@ -133,7 +138,7 @@ class VerdictRulesTest {
     void manyNewRefusalsAreNotBetterEvenOnFewPrompts(int refused, Outcome outcome) {
         List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0), refusing(refused)).toList();
 
-        Verdict verdict = VerdictRules.ofEvaluation(answers(10, 100), answers(90, 100), checks);
+        Verdict verdict = evaluated(90, checks);
 
         assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
         assertThat(verdict.headline().contains("refusals")).isEqualTo(outcome != Outcome.BETTER);

@@ -22,6 +22,23 @@ public record Ranking(AnswerSet set, State state, List<List<Double>> scores, Lis
     /** @param other has the same texts */
     public Ranking withSet(AnswerSet other) { return new Ranking(other, state, scores, written); }
 
+    /**
+     * The rankings of a comparison that lacks ratings. Equal answers tie without a rating, so they would outweigh the others.
+     * Only the rated share of them counts, and the rest becomes {@code OPEN}.
+     */
+    public static List<Ranking> inProportion(List<Ranking> all) {
+        long equal = all.stream().filter(each -> each.state == State.EQUAL).count();
+        long rated = all.stream().filter(each -> each.state == State.RANKED || each.state == State.ALL_BAD).count();
+        long ties = equal == all.size() ? equal : Math.round((double) equal * rated / (all.size() - equal));
+        List<Ranking> counted = new ArrayList<>();
+        for (Ranking each : all) {
+            boolean surplus = each.state == State.EQUAL && ties <= 0;
+            if (each.state == State.EQUAL) { ties--; }
+            counted.add(surplus ? new Ranking(each.set, State.OPEN, List.of()) : each);
+        }
+        return counted;
+    }
+
     /** Whether enough people have rated or skipped a record. */
     public static boolean isSettled(List<Judgement> judgements, int wanted) {
         return judgements.stream().filter(each -> each.state() != Judgement.State.DRAFT).count() >= wanted;

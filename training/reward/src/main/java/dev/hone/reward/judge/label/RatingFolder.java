@@ -136,8 +136,15 @@ public record RatingFolder(Path path) {
     public int open() { return ids(screens()).size(); }
 
     /** The open sets, each as often as it lacks a rating. */
-    public List<AnswerSet> screens() {
-        if (isFinished()) { return List.of(); }
+    public List<AnswerSet> screens() { return isFinished() ? List.of() : lacking(); }
+
+    /** Says how many ratings are missing, also after {@link #finish}; empty if none is. */
+    public Optional<String> missing() {
+        return Optional.of(lacking().size()).filter(count -> count > 0)
+                .map(count -> count + (count == 1 ? " rating is" : " ratings are") + " missing");
+    }
+
+    private List<AnswerSet> lacking() {
         int wanted = RatingRules.read(path).annotatorsPerRecord();
         Judgements judgements = judgements();
         Set<String> seen = new HashSet<>();

@@ -132,6 +132,16 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
                 costs, backbones, models, gateWarnings, ratings, resources);
     }
 
+    /** These functions without the {@link OutlierPenalty}, whose fall is no gain. */
+    public RewardFunctions withoutPenalty() {
+        return new RewardFunctions(
+                new Rewards(
+                        rewards.rewards().stream().filter(each -> !(each.function() instanceof OutlierPenalty))
+                                .toList(),
+                        rewards.limits(), rewards.missing()),
+                costs, backbones, models, gateWarnings, ratings, resources);
+    }
+
     /** These functions with a log, which closes together with them. */
     public RewardFunctions with(RatingLog log) {
         return new RewardFunctions(rewards, costs, backbones, models, gateWarnings, Optional.of(resources.add(log)),

@@ -1,6 +1,7 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+import dev.hone.reward.NamedReward;
 import dev.hone.environment.Task;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -27,6 +28,8 @@ import dev.hone.train.settings.ModelRole;
  */
 public record RolloutCollector(CompletionSource source, RolloutSampling sampling, Optional<Episodes> episodes,
         RewardFunctions functions, Collective ranks, ModelPlacement placement, RowGroups rowGroups) {
+    /** The mean reward with the {@link OutlierPenalty}. The metric {@code reward} leaves that penalty out. */
+    public static final String PENALISED = "penalised_reward";
     private static final String COST = "cost/";
     private static final String ROLLOUT = "time/rollout";
     private static final String REWARD = "time/reward";
@@ -179,6 +182,15 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
         RewardScores scores = all.scores();
         Optional<RewardScores> caused = all.costs().stream().findFirst();
         Map<String, Double> metrics = new LinkedHashMap<>(scores.metrics());
+        for (NamedReward reward : functions.rewards().rewards()) {
+            if (reward.function() instanceof OutlierPenalty && scores.usable() > 0) { // its fall must not look like a gain
+                List<Score> penalties = scores.byName().getOrDefault(reward.name(), List.of());
+                metrics.put(PENALISED, metrics.put("reward", IntStream.range(0, penalties.size())
+                        .filter(i -> scores.totals().get(i).usable())
+                        .mapToDouble(i -> scores.totals().get(i).total() - reward.weight() * penalties.get(i).total())
+                        .average().orElseThrow()));
+            }
+        }
         caused.ifPresent(each -> each.metrics()
                 .forEach((name, value) -> metrics.put(name.replaceFirst("^reward", "cost"), value)));
         metrics.putAll(Rollout.lengths(
