@@ -96,7 +96,7 @@ class CompareStageTest {
                 "(from the stage red)");
         assertDelivers(out.resolve("red/model"));
         assertThat(out.resolve("pipeline.html")).content().containsOnlyOnce("<h2>Training curves")
-                .containsSubsequence("random held-out prompts", "<h2>Checks", "cat is worse than red");
+                .containsSubsequence("random held-out prompts", "<h2>Checks", "red is better than the input model", "cat is vetoed");
         assertThat(run().out()).contains("(from the stage red)").doesNotContain(" ran ");
         assertThat(run("--skip", "compare").out()).contains("(from the stage red)");
 
@@ -260,7 +260,7 @@ class CompareStageTest {
                 + " reward: regex(cat), min_score: {regex: 0.9}", teaches("cat", ""), compare("rater: regex(red)"));
 
         assertThat(run().refusal()).contains("ends in the stage evaluate", "is from the stage red");
-        assertThat(run("--skip", "evaluate").out()).contains("cat is worse than red", "(from the stage red)");
+        assertThat(run("--skip", "evaluate").out()).contains("cat is vetoed", "(from the stage red)");
     }
 
     @Test

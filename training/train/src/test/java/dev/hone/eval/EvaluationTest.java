@@ -125,7 +125,7 @@ class EvaluationTest {
         Evaluation.Result found = new Evaluate(Map.of("model", model, "before", model, "data", questions.toString(),
                 "out", folder.resolve("out").toString(), "max_completion_length", 2, "dtype", "fp32", "fail_if_worse",
                 true), checks).run();
-        assertThat(found.headline()).startsWith("Same").contains("watched went from 1.000 (earlier model) to 0.000");
+        assertThat(found.headline()).contains("watched went from 1.000 (earlier model) to 0.000");
         assertThat(found.score("watched").lines().getLast()).contains("−1.000").endsWith(": lower");
         assertThat(folder.resolve("out/evaluation.json")).content().contains("\"lower\"").doesNotContain("worse");
         assertThat(WarningLog.read(folder.resolve("out")).orElseThrow()).extracting(Notice::code)

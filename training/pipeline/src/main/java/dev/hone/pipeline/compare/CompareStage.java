@@ -1,9 +1,9 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.ReplyWriter;
 import dev.hone.train.report.Verdict;
 import dev.hone.reward.FatalRewardException;
-import dev.hone.text.template.ChatTemplate;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
@@ -80,9 +80,9 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         Sampling own = GenerationDefaults.read(text).sampling();
         Sampling compared = config.get(CompareSettings.class).answerTemperature().map(own::withTemperature).orElse(own);
         String system = ContestPrompts.systemPrompt(config);
-        ChatTemplate.ofModelFolder(delivered)
-                .filter(template -> !system.isEmpty() && !template.systemPrompt().equals(Optional.of(system)))
-                .ifPresent(template -> template.withDefaults(system).save(delivered));
+        if (!system.isEmpty() && !system.equals(ReplyWriter.savedSystemPrompt(Stream.of(winner)))) {
+            config.get(DataSettings.class).text(winner).template().ifPresent(template -> template.withDefaults(system).save(delivered));
+        }
         Path file = delivered.resolve(GgufGeneration.FILE);
         Optional<ObjectNode> stored = Results.read(file, ObjectNode.class);
         ObjectNode wanted = stored.or(() -> Results.read(text.resolve(GgufGeneration.FILE), ObjectNode.class))

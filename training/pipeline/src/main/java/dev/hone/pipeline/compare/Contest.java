@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.Difference;
 import dev.hone.train.verdict.Closeness;
 import dev.hone.eval.statistics.WinCount;
@@ -43,9 +44,8 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
     }
 
     private boolean isAhead(Contestant model, Contestant rival) {
-        return wins(model, rival)
-                .filter(wins -> wins.after() > 0.5 || wins.after() == 0.5 && borrowsPrompt && rival.equals(input()))
-                .isPresent();
+        WinCount count = count(model, rival, places(), true);
+        return count.prompts() >= CheckBudget.LEAST_ROWS && (count.rate() > 0.5 || count.rate() == 0.5 && borrowsPrompt && rival.equals(input()));
     }
 
     /** Damage on more prompts in the rival outweighs the model's own, unless nearly all answers have that. */
@@ -82,29 +82,27 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
 
     List<Integer> places() { return IntStream.range(0, rankings.size()).boxed().toList(); }
 
-    WinCount count(Contestant model, Contestant rival) { return count(model, rival, places()); }
+    WinCount count(Contestant model, Contestant rival) { return count(model, rival, places(), false); }
 
     Optional<Difference> wins(Contestant model, Contestant rival) {
         return Difference.of(count(model, rival), repeated);
     }
 
     /** Counts prompts, because the answers to one prompt are not independent. The majority of its answers decides. */
-    WinCount count(Contestant model, Contestant rival, List<Integer> places) {
+    WinCount count(Contestant model, Contestant rival, List<Integer> places, boolean choosing) {
         List<Ranking> counted = Ranking.inProportion(rankings);
         Map<Integer, Double> leads = new HashMap<>();
         for (int place : places) {
-            double lead = lead(counted.get(place), models.indexOf(model), models.indexOf(rival));
+            double lead = lead(counted.get(place), models.indexOf(model), models.indexOf(rival), choosing);
             if (!Double.isNaN(lead)) { leads.merge(model.answers().get(place).row(), lead, Double::sum); }
         }
         return WinCount.of(leads.values().stream().mapToDouble(Double::doubleValue).toArray());
     }
 
-    /** Rewards rank with and without Hone's penalty, and the worse result counts. So the penalty can only cost a win. */
-    private double lead(Ranking ranking, int model, int rival) {
-        return hasRater
-                ? ranking.lead(model, rival)
-                : ranking.scores().stream()
-                        .mapToDouble(scores -> Ranking.of(ranking.set(), scores).lead(model, rival)).min()
-                        .orElseGet(() -> ranking.lead(model, rival));
+    /** Without a rater, the last scores have Hone's penalty. A win that needs it counts for the choice, but is no gain. */
+    private double lead(Ranking ranking, int model, int rival, boolean choosing) {
+        if (hasRater || ranking.scores().isEmpty()) { return ranking.lead(model, rival); }
+        double lead = Ranking.of(ranking.set(), ranking.scores().getLast()).lead(model, rival);
+        return lead > 0 && !choosing && Ranking.of(ranking.set(), ranking.scores().getFirst()).lead(model, rival) <= 0 ? 0 : lead;
     }
 }

@@ -79,10 +79,9 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         return ", judged by " + judge + ": " + contest.count(model, rival).describe(contest.repeated());
     }
 
-    /** The evidence for a model that its own reward has judged. */
+    /** The evidence for a model if its own reward has judged it, or if rewards see no gain besides the penalty. */
     private Optional<CheckResult> evidence(Contestant model, Contestant rival) {
-        return model.knowsJudge()
-                ? Witness.confirmation(contest.closeness(model, rival),
+        return model.knowsJudge() || !contest.hasRater() && contest.wins(model, rival).filter(Difference::improved).isEmpty() ? Witness.confirmation(contest.closeness(model, rival),
                         (rival.equals(contest.input()) ? model.checks() : model.ownChecks()).stream())
                 : Optional.empty();
     }
@@ -160,7 +159,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 .distinct().forEach(checks::add);
         Map<String, List<Integer>> divided = groups.divide(contest.places(), i -> model.answers().get(i).origin());
         divided.forEach((name, places) -> {
-            WinCount count = contest.count(model, contest.input(), places);
+            WinCount count = contest.count(model, contest.input(), places, false);
             String claim = "in the group " + name + ": " + count.describe(contest.repeated());
             checks.add(Difference.of(count, contest.repeated()).map(wins -> wins.inGroup(claim, divided.size()))
                     .orElseGet(() -> CheckResult.doubtful(CheckName.GROUP, claim)));

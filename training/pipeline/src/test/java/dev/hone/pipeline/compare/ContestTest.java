@@ -35,6 +35,7 @@ class ContestTest {
     private boolean repeated;
     private boolean ownReward;
     private int rated = PROMPTS;
+    private List<Double> penalised = List.of();
     private int prompts = PROMPTS;
 
     private static String words(int seed, int count) {
@@ -76,6 +77,9 @@ class ContestTest {
         rankings = Stream.concat(rankings.stream().limit(rated), rankings.stream().skip(rated)
                 .map(each -> each.set().isEqual() ? each : new Ranking(each.set(), Ranking.State.OPEN, List.of())))
                 .toList();
+        if (!penalised.isEmpty()) {
+            rankings = rankings.stream().map(each -> new Ranking(each.set(), each.state(), List.of(scores, penalised))).toList();
+        }
         Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
                 hasRater, repeated, false);
         return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, "compare", Advice.of("Go on"),
@@ -136,6 +140,16 @@ class ContestTest {
         policyChecks = List.of(new Verdict.Check("gaming", Optional.empty(), status, true, "planted",
                 Optional.of(new RunVerdict.Change("judge", 38, 0.5, 0.8, low, 0.5, 0.01))));
         assertThat(withPolicy(planted("healthy")).verdict().verdict()).isEqualTo(outcome);
+    }
+
+    @Test
+    void thePenaltyChoosesAModelButIsNoGain() {
+        preferred = _ -> "";
+        scores = List.of(2.0, 1.0, 0.0);
+        penalised = List.of(-2.0, 1.0, 0.0);
+        ContestVerdict result = withPolicy(planted("healthy"));
+        assertThat(result.choice().winner()).isEqualTo(1);
+        assertThat(result.verdict().headline()).contains("0 wins, 40 ties").doesNotStartWith("Better");
     }
 
     @Test
