@@ -40,7 +40,7 @@ class RlhfBuilderTest {
         assertThat(steps).containsExactly(2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L);
         assertThat(run.steps()).isEqualTo(4);
         assertThat(Files.readString(run.report()).replace('\u00a0', ' '))
-                .contains("<h1>" + run.verdict().headline().replace(" %", "\u00a0%"));
+                .contains("<h1>" + run.verdict().headline());
         try (LanguageModel model = LanguageModel.open(run.model())) {
             assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
         }

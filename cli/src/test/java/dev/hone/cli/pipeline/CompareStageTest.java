@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.text.annotation.RatingRules;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.cli.main.Cli;
@@ -242,16 +243,36 @@ class CompareStageTest {
 
         RatingFolder ratings = RatingFolder.waiting(out).orElseThrow();
         assertThat(ratings.asked()).anyMatch(set -> set.answers().getLast().reply().content().startsWith(" "));
-        Files.write(new AnnotationFolder(ratings.path()).judgements(), ratings.asked().stream().map(set -> {
-            Item item = set.item();
-            int trained = item.answers().indexOf(set.answers().getLast().text());
-            return RowImages.line(Map.of("item", item.id(), "state", "done", "groups",
-                    List.of(List.of(trained), List.of(1 - trained))));
-        }).toList());
-
+        preferTheTrainedModel(ratings, 24);
         assertThat(RatingSummary.of(ratings).lines().getLast()).startsWith("better: red against the input model");
         assertThat(run("--resume").out()).contains("judged by people", " 0 losses");
         assertThat(run("--from", "red").out()).as("the ratings stay").contains("judged by people");
+    }
+
+    @Test
+    void peopleSettleAGainThatOnlyTheRewardModelHasSeenAndMayEndEarly() throws IOException {
+        write(teaches("red", ""), "command: reward, max_steps: 15, learning_rate: 3e-3, verdict: false, data: "
+                + rows("pairs", ", \"chosen\": \" red.\", \"rejected\": \" cat.\""),
+                "command: compare, data: $folder/prompts.jsonl, max_completion_length: 4, outlier_penalty: 0, reward_model: stage reward,"
+                        + " preferences: $folder/pairs.jsonl");
+        String flags = "--resume true --compare.rater people --compare.comparisons 30";
+        assertThat(run().out()).contains("verdict: unchecked", "red has an unchecked gain over the input model", flags);
+
+        assertThat(run(flags.split(" ")).code()).isEqualTo(PipelineOutput.WAITING);
+        RatingFolder ratings = RatingFolder.waiting(out).orElseThrow();
+        preferTheTrainedModel(ratings, 20);
+        new RatingRules(2, "").write(ratings.path());
+        ratings.finish();
+
+        assertThat(run(flags.split(" ")).out()).contains("verdict: better: red against the input model, judged by people: 20 wins", "28 ratings are missing");
+    }
+
+    private static void preferTheTrainedModel(RatingFolder ratings, int prompts) throws IOException {
+        Files.write(new AnnotationFolder(ratings.path()).judgements(), ratings.asked().stream().limit(prompts).map(set -> {
+            Item item = set.item();
+            int trained = item.answers().indexOf(set.answers().getLast().text());
+            return RowImages.line(Map.of("item", item.id(), "state", "done", "groups", List.of(List.of(trained), List.of(1 - trained))));
+        }).toList());
     }
 
     @Test

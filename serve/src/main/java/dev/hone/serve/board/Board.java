@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.stored.StoredJob;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
@@ -208,8 +209,13 @@ public final class Board {
 
     private static Map<String, Object> about(ListedRun run) {
         StoredManifest about = run.about();
+        Path job = run.folder().root().resolve(StoredJob.FILE); // hone rlhf has no manifest
+        Object settings = Files.isRegularFile(job)
+                ? TryParse.json(Json.MAPPER, new String(AtomicFiles.read(job), StandardCharsets.UTF_8)).filter(JsonNode::isObject)
+                        .<Object>map(json -> json.asObject().retain("settings", "flags", "chosen")).orElse(Map.of())
+                : about.settings();
         return Json.object("folder", run.folder().root().toString(), "command", about.command(), "settings",
-                about.settings(), "machine", about.machine(), "versions", about.versions(),
+                settings, "machine", about.machine(), "versions", about.versions(),
                 "report", Files.exists(run.folder().report()), "log", log(run), "form",
                 Json.orNull(RunStarter.form(run).map(Fields::json)));
     }

@@ -1,7 +1,6 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.config.Config;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
@@ -79,10 +78,7 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     }
 
     private Evaluation evaluation(Consumer<String> messages) {
-        Config config = DataCheck.resolve(Methods.reader(SETTINGS).bind(settings, ""), Models.names(messages));
-        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
-                config.get(RewardSettings.class), config.get(ComparisonSettings.class),
-                config.get(EvaluationSettings.class), config.get(JudgeSettings.class), checks);
+        return Evaluation.of(DataCheck.resolve(Methods.reader(SETTINGS).bind(settings, ""), Models.names(messages)), checks);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.train.report.Advice;
 import dev.hone.train.verdict.Witness;
 import dev.hone.train.report.Verdict;
@@ -109,13 +110,12 @@ public final class Evaluation {
         this.unscored = onlyChecks && chosen.isEmpty() && given.isEmpty();
         if (onlyChecks && !unscored) { rewards.require(given); }
         Set<String> names = new TreeSet<>();
-        chosen.forEach(each -> names.add(each.name()));
-        given.forEach(each -> names.add(each.name()));
+        Stream.concat(chosen.stream().map(each -> Map.entry(each.name(), each.weight())), given.stream().map(each -> Map.entry(each.name(), each.weight())))
+                .forEach(check -> {
+                    names.add(check.getKey());
+                    if (check.getValue() <= 0) { (check.getValue() < 0 ? penalties : unweighted).add(check.getKey()); }
+                });
         boolean checked = !names.isEmpty();
-        chosen.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
-        given.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
-        chosen.stream().filter(each -> each.weight() == 0).forEach(each -> unweighted.add(each.name()));
-        given.stream().filter(each -> each.weight() == 0).forEach(each -> unweighted.add(each.name()));
         if (!costs.isEmpty()) { penalties.add(Arena.COST); }
         boolean unique = names.size() == chosen.size() + given.size()
                 && (costs.isEmpty() || !names.contains(Arena.COST))
@@ -149,6 +149,13 @@ public final class Evaluation {
                 .require(unscored || names.containsAll(settings.limits().keySet()), "min_score", settings.minScore(),
                         "scores of this evaluation: " + String.join(", ", names))
                 .done();
+    }
+
+    /** @param config has the {@link Evaluate#SETTINGS} */
+    @Internal
+    public static Evaluation of(Config config, List<NamedReward> given) {
+        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class), config.get(RewardSettings.class),
+                config.get(ComparisonSettings.class), config.get(EvaluationSettings.class), config.get(JudgeSettings.class), given);
     }
 
     /** If the settings name no score, this reads the questions and chooses one. */

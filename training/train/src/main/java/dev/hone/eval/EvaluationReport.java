@@ -61,15 +61,11 @@ final class EvaluationReport {
     private static Map<String, String> scoreRow(ScoreSummary score, String rows) {
         Map<String, String> row = row("score", score.name(), "value", ScoreSummary.number(score.value()),
                 "95 % interval",
-                score.interval()
-                        .map(each -> ScoreSummary.number(each.low()) + " to " + ScoreSummary.number(each.high()))
-                        .orElse(""),
+                score.range().orElse(""),
                 rows, score.judged() + " of " + score.questions());
         score.other().ifPresent(other -> {
             row.put("before", ScoreSummary.number(other.value()));
-            row.put("difference", (other.difference() > 0 ? "+" : "") + ScoreSummary.number(other.difference()) + " ("
-                    + ScoreSummary.number(other.interval().low()) + " to "
-                    + ScoreSummary.number(other.interval().high()) + ")");
+            row.put("difference", other.change());
             row.put("result",
                     other.conclusion()
                             + (other.verdict() == Comparison.Verdict.NO_DIFFERENCE && other.needed().isPresent()

@@ -126,8 +126,7 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
             }
             scores.getOrDefault(name, List.of())
                     .forEach(score -> row.put(score.name(), ScoreSummary.number(score.value())
-                            + score.interval().map(each -> " (" + ScoreSummary.number(each.low()) + " to "
-                                    + ScoreSummary.number(each.high()) + ")").orElse("")));
+                            + score.range().map(" (%s)"::formatted).orElse("")));
             return row;
         }).toList();
     }

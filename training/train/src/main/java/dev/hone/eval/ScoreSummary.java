@@ -49,6 +49,13 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                     found.questionsNeeded(), found.visible());
         }
 
+        private Other with(Verdict conclusion, OptionalLong rows, double least) { return new Other(value, difference, interval, conclusion, questions, rows, least); }
+
+        private Interval negated() { return new Interval(-interval.high(), -interval.low()); }
+
+        /** The difference with its interval. */
+        String change() { return signed(difference) + " (" + signed(interval.low()) + " to " + signed(interval.high()) + ")"; }
+
         /** Whether the score has changed, but has no direction that is better. */
         boolean isUndirected() {
             return verdict == Verdict.NO_DIFFERENCE && Double.isNaN(visible)
@@ -151,10 +158,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 interval = new Interval(Math.min(interval.low(), equal.low()), Math.max(interval.high(), equal.high()));
             }
         }
-        Verdict verdict = interval.low() > 0
-                ? Verdict.BETTER
-                : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
-        return new Other(paired.score() - difference, difference, interval, verdict, rows, OptionalLong.empty(),
+        return new Other(paired.score() - difference, difference, interval, Comparison.verdict(interval), rows, OptionalLong.empty(),
                 Double.NaN);
     }
 
@@ -163,7 +167,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
         int sign = lowerIsBetter ? -1 : 1;
         return other.filter(each -> each.questions >= CheckBudget.LEAST_ROWS).map(each -> Difference
                 .ofSets(each.questions, each.value, sign * each.difference,
-                        lowerIsBetter ? new Interval(-each.interval.high(), -each.interval.low()) : each.interval)
+                        lowerIsBetter ? each.negated() : each.interval)
                 .decides(CheckName.TASK, change(each)).withoutFigures())
                 .orElseGet(() -> CheckResult.unmeasured(CheckName.TASK,
                         "too few questions: a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"));
@@ -180,38 +184,21 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 + " on " + before.questions + " questions";
     }
 
+    private ScoreSummary with(Optional<Other> comparison) { return new ScoreSummary(name, value, interval, questions, missing, comparison, settings); }
+
     /** Returns a copy without its comparison if that says "better". */
-    ScoreSummary withoutGain() {
-        return new ScoreSummary(name, value, interval, questions, missing,
-                other.filter(each -> each.verdict() != Verdict.BETTER), settings);
-    }
+    ScoreSummary withoutGain() { return with(other.filter(each -> each.verdict() != Verdict.BETTER)); }
 
     /** Returns a copy for a score whose changes are neither better nor worse. */
     ScoreSummary undirected() {
-        return new ScoreSummary(name, value, interval, questions, missing,
-                other.map(each -> each.verdict() == Verdict.NO_DIFFERENCE
-                        ? each
-                        : new Other(each.value(), each.difference(), each.interval(), Verdict.NO_DIFFERENCE,
-                                each.questions(), OptionalLong.empty(), Double.NaN)),
-                settings);
+        return with(other.map(each -> each.verdict == Verdict.NO_DIFFERENCE ? each : each.with(Verdict.NO_DIFFERENCE, OptionalLong.empty(), Double.NaN)));
     }
 
     /** Returns a copy for a score whose lower values are better. */
-    ScoreSummary lowerIsBetter() {
-        return new ScoreSummary(name, value, interval, questions, missing, other.map(each -> new Other(each.value(),
-                each.difference(), each.interval(), switch (each.verdict()) {
-                    case BETTER -> Verdict.WORSE;
-                    case WORSE -> Verdict.BETTER;
-                    case NO_DIFFERENCE -> Verdict.NO_DIFFERENCE;
-                }, each.questions(), each.needed(), each.visible())), settings);
-    }
+    ScoreSummary lowerIsBetter() { return with(other.map(each -> each.with(Comparison.verdict(each.negated()), each.needed, each.visible))); }
 
     /** Returns a copy with another estimate of the questions that would show a difference. */
-    ScoreSummary needing(OptionalLong needed) {
-        return new ScoreSummary(name, value, interval, questions, missing, other.map(each -> new Other(each.value(),
-                each.difference(), each.interval(), each.verdict(), each.questions(), needed, each.visible())),
-                settings);
-    }
+    ScoreSummary needing(OptionalLong needed) { return with(other.map(each -> each.with(each.verdict, needed, each.visible))); }
 
     /** Returns a copy with these settings. */
     ScoreSummary with(String text) {
@@ -236,9 +223,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
         lines.add(judged() == 0
                 ? name + " has no value"
                 : String.format(Locale.ROOT, "%s %s%s, %d %s%s", name, number(value),
-                        interval.map(
-                                each -> " (95 % interval " + number(each.low()) + " to " + number(each.high()) + ")")
-                                .orElse(""),
+                        range().map(" (95 %% interval %s)"::formatted).orElse(""),
                         judged(), rows, settings.isEmpty() ? "" : " [" + settings + "]"));
         missing.forEach((reason, count) -> lines
                 .add("  " + count + " of " + questions + " " + rows + " have no score: " + reason));
@@ -263,8 +248,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
     }
 
     private static String sentence(Other other, boolean estimates) {
-        String difference = String.format(Locale.ROOT, "%s before, difference %s (%s to %s)", number(other.value()),
-                signed(other.difference()), signed(other.interval().low()), signed(other.interval().high()));
+        String difference = number(other.value()) + " before, difference " + other.change();
         if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference + ": " + other.conclusion(); }
         if (!estimates) { return difference; }
         return difference + ": " + other.conclusion()
@@ -275,6 +259,9 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                         ? "; " + other.questions() + " questions can detect a difference of " + number(other.visible())
                         : "");
     }
+
+    /** The interval of the value. */
+    Optional<String> range() { return interval.map(each -> number(each.low()) + " to " + number(each.high())); }
 
     static String number(double value) {
         return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.3f" : "%.1f", value);

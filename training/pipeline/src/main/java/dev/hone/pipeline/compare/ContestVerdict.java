@@ -47,11 +47,10 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         Contestant winner = contest.models().get(winner());
         return new Choice(winner(), contest.places().stream().limit(SHOWN).map(i -> {
             SequencedMap<String, String> given = new LinkedHashMap<>();
-            contest.models().stream().sorted(Comparator.comparing(winner::equals)) // the page highlights the last
-                    .forEach(
+            contest.models().forEach(
                             model -> given.put(
                                     (model.equals(contest.input()) ? "Before training" : "After " + model.name())
-                                            + (model.equals(winner) ? " · your model" : ""),
+                                            + (model.equals(winner) ? ReportPage.CHOSEN : ""),
                                     model.answers().get(i).answer()));
             return new ReportPage.Answers(winner.answers().get(i).prompt(), given);
         }).toList());

@@ -1,7 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.Scorers;
+import dev.hone.train.online.collect.Scorers;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;

@@ -1,7 +1,7 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
-import dev.hone.train.verdict.Scorers;
+import dev.hone.train.online.collect.Scorers;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.pipeline.io.Results;

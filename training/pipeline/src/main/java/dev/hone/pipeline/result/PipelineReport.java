@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
@@ -34,7 +35,7 @@ record PipelineReport(PipelineRun run) {
             if (choice.isEmpty()) { WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()); }
             RunFolder folder = new RunFolder(stage.folder());
             if (Files.isRegularFile(folder.report())) {
-                Optional<Verdict> own = StoredVerdict.read(stage.folder()).filter(_ -> choice.isEmpty());
+                Optional<Verdict> own = StoredVerdict.read(stage.folder()).filter(_ -> choice.isEmpty() || stage.kind().makes() == Stage.Makes.REWARD_MODEL);
                 reports.put(out.toAbsolutePath().relativize(folder.report().toAbsolutePath()),
                         stage.name() + own.map(each -> " · " + each.headline()).orElse(""));
             }
@@ -43,7 +44,9 @@ record PipelineReport(PipelineRun run) {
             Stream<String> main = KeyMetrics.of(history.names()).names().stream()
                     .limit(history.names().contains("cost") ? 2 : 1);
             for (String metric : Stream.concat(main, StageResult.addedRewards(history.names())).toList()) {
-                curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
+                Map<String, Curve> lines = curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
+                if (history.curve("eval_" + metric).size() > 0) { lines.put(stage.name() + ", held-out", history.curve("eval_" + metric)); }
+                lines.put(stage.name() + ", training", history.curve(metric));
             }
         }
         verdict.addChecks(page);

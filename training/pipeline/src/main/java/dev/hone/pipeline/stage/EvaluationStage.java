@@ -4,8 +4,6 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
-import dev.hone.eval.EvaluationSettings;
-import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.model.HubConfig;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.checkpoint.OutFiles;
@@ -16,7 +14,6 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.settings.RewardSettings;
 
 /** Scores a model's answers to questions, and compares them with another model's. */
 public final class EvaluationStage implements Stage {
@@ -68,11 +65,7 @@ public final class EvaluationStage implements Stage {
         return new Outcome(true, result.numbers());
     }
 
-    private static Evaluation evaluation(Config config) {
-        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
-                config.get(RewardSettings.class), config.get(ComparisonSettings.class),
-                config.get(EvaluationSettings.class), config.get(JudgeSettings.class), List.of());
-    }
+    private static Evaluation evaluation(Config config) { return Evaluation.of(config, List.of()); }
 
     /** Sends the main score first, and the verdict last. The other metrics are in evaluation.json. */
     private static void report(Evaluation.Result result, Consumer<String> out) {

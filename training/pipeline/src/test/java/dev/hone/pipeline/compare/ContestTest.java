@@ -224,7 +224,7 @@ class ContestTest {
     }
 
     @Test
-    void theWinnersAnswerComesLast() {
+    void theAnswersHaveTheOrderOfTheStages() {
         ContestVerdict result = withPolicy(planted("healthy"));
 
         assertThat(new ReportPage("", "").answers("", result.choice().answers()).html()).containsSubsequence(prompt(0),
@@ -239,8 +239,7 @@ class ContestTest {
             ContestVerdict result = withPolicy(planted(kind));
 
             assertThat(result.choice().winner()).isEqualTo(1);
-            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("After grpo",
-                    "After sft · your model");
+            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("After sft · your model", "After grpo");
             assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
             assertThat(result.verdict().lines()).anyMatch(line -> line.contains("grpo is vetoed, because"));
         }

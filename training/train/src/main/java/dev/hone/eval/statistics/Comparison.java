@@ -99,9 +99,11 @@ public record Comparison(int questions, double difference, Interval interval, do
         return new Interval(Math.max(-1, up - down - half), Math.min(1, up - down + half));
     }
 
-    public Verdict verdict() {
-        return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
-    }
+    public Verdict verdict() { return verdict(interval); }
+
+    /** The conclusion from the interval of a difference. */
+    @Internal
+    public static Verdict verdict(Interval interval) { return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE; }
 
     /** Whether a 95 % interval still excludes 0 as one of several comparisons, with Bonferroni's correction. */
     @Internal

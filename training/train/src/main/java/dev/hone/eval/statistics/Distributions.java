@@ -1,5 +1,6 @@
 package dev.hone.eval.statistics;
 
+import org.hipparchus.distribution.continuous.TDistribution;
 import org.hipparchus.special.Beta;
 
 /** Distribution functions of Student's t and of the binomial distribution. */
@@ -12,25 +13,10 @@ public final class Distributions {
     private Distributions() {}
 
     /** P(T ≤ t) for the given degrees of freedom. */
-    static double student(double t, double degrees) {
-        double tail = Beta.regularizedBeta(degrees / (degrees + t * t), degrees / 2, 0.5) / 2;
-        return t > 0 ? 1 - tail : tail;
-    }
+    static double student(double t, double degrees) { return new TDistribution(degrees).cumulativeProbability(t); }
 
     /** The 97.5 % quantile of Student's t. */
-    static double studentQuantile(double degrees) {
-        double low = 1.9;
-        double high = 13; // the quantile is 12.7 for one degree of freedom
-        while (high - low > 1e-10) {
-            double middle = (low + high) / 2;
-            if (student(middle, degrees) < 0.975) {
-                low = middle;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
+    static double studentQuantile(double degrees) { return new TDistribution(degrees, 1e-11).inverseCumulativeProbability(0.975); }
 
     /**
      * The share of bootstrap draws below a 95 % interval: 2.5 % for many rows, less for few, because draws have a smaller

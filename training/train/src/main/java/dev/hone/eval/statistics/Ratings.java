@@ -2,8 +2,6 @@ package dev.hone.eval.statistics;
 
 import module java.base;
 import dev.hone.train.offline.RewardQuality.Interval;
-import org.hipparchus.linear.ArrayRealVector;
-import org.hipparchus.linear.LUDecomposition;
 import org.hipparchus.linear.MatrixUtils;
 
 /**
@@ -101,31 +99,20 @@ public record Ratings(Map<String, Double> ratings, Map<String, Interval> interva
         return Arrays.stream(above).allMatch(row -> IntStream.range(0, row.length).allMatch(j -> row[j]));
     }
 
-    /** Maximum-likelihood estimate with Newton's method. The sum of the strengths remains 0. */
-    private static double[] fit(double[][] given, boolean prior) {
-        int models = given.length;
-        double[] strength = new double[models];
-        for (int round = 0; round < 100; round++) {
-            double[] gradient = new double[models];
-            double[][] curvature = new double[models][models];
-            for (int i = 0; i < models; i++) {
-                for (int j = 0; j < models; j++) {
-                    curvature[i][j] += 1.0 / models; // fixes the mean
-                    if (i == j) { continue; }
-                    double wins = given[i][j] + (prior ? HALF_A_TIE : 0);
-                    double games = wins + given[j][i] + (prior ? HALF_A_TIE : 0);
-                    double expected = 1 / (1 + Math.exp(strength[j] - strength[i]));
-                    gradient[i] += wins - games * expected;
-                    curvature[i][i] += games * expected * (1 - expected);
-                    curvature[i][j] -= games * expected * (1 - expected);
-                }
+    /** The maximum-likelihood estimate. The penalty keeps the sum of the strengths at 0. */
+    private static double[] fit(double[][] wins, boolean prior) {
+        int models = wins.length;
+        double added = prior ? HALF_A_TIE : 0;
+        List<Regression.Row> pairs = new ArrayList<>();
+        for (int i = 0; i < models; i++) {
+            for (int j = 0; j < i; j++) {
+                double[] lead = new double[models];
+                lead[i] = 1;
+                lead[j] = -1;
+                pairs.add(new Regression.Row(lead, wins[i][j] + added, wins[i][j] + wins[j][i] + 2 * added));
             }
-            double[] step = new LUDecomposition(MatrixUtils.createRealMatrix(curvature), 0).getSolver()
-                    .solve(new ArrayRealVector(gradient)).toArray();
-            double longest = Arrays.stream(step).map(Math::abs).max().orElse(0);
-            for (int i = 0; i < models; i++) { strength[i] += step[i] / Math.max(1, longest / 2); }
-            if (longest < 1e-10) { break; }
         }
-        return Arrays.stream(strength).map(each -> CENTRE + SCALE * each).toArray();
+        return Arrays.stream(Regression.fit(pairs, MatrixUtils.createRealMatrix(models, models).scalarAdd(1.0 / models)))
+                .map(each -> CENTRE + SCALE * each).toArray();
     }
 }

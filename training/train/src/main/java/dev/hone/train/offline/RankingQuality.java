@@ -66,20 +66,7 @@ public record RankingQuality(int lists, double exact, double kendall, double spe
 
     /** Spearman's ρ, the correlation of ranks. Equal values have their mean rank. Empty if one side is constant. */
     public static OptionalDouble spearman(double[] one, double[] other) {
-        double[] a = ranks(one);
-        double[] b = ranks(other);
-        double middle = (one.length + 1) / 2.0;
-        double together = 0;
-        double alone = 0;
-        double otherAlone = 0;
-        for (int i = 0; i < a.length; i++) {
-            together += (a[i] - middle) * (b[i] - middle);
-            alone += (a[i] - middle) * (a[i] - middle);
-            otherAlone += (b[i] - middle) * (b[i] - middle);
-        }
-        return alone == 0 || otherAlone == 0
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(together / Math.sqrt(alone * otherAlone));
+        return RewardQuality.correlation(ranks(one), ranks(other));
     }
 
     private static double[] ranks(double[] values) {

@@ -22,6 +22,8 @@ import dev.hone.text.Image;
  * }</pre>
  */
 public final class ReportPage {
+    /** Ends the source of the completion to highlight. Without it, the last one is highlighted. */
+    public static final String CHOSEN = " · your model";
     private static final String POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none';"
             + " form-action 'none'";
     /** The longer side of an image, in pixels. */
@@ -180,7 +182,7 @@ public final class ReportPage {
     /**
      * Completions of one prompt.
      *
-     * @param given completions by source, such as a model or a stage; the last one is highlighted
+     * @param given completions by source, such as a model or a stage
      */
     public record Answers(String prompt, Map<String, String> given) {
         public Answers { given = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(given)); }
@@ -190,7 +192,7 @@ public final class ReportPage {
     public ReportPage answers(String heading, List<Answers> prompts) {
         return section(heading, join(prompts, each -> "<article class=\"card sample\">"
                 + textBlock("prompt", "Prompt", each.prompt()) + "<div class=\"answers\">"
-                + join(each.given().entrySet(), answer -> textBlock("answer", answer.getKey(), answer.getValue()))
+                + join(each.given().entrySet(), answer -> textBlock(answer.getKey().endsWith(CHOSEN) ? "answer chosen" : "answer", answer.getKey(), answer.getValue()))
                 + "</div></article>\n"));
     }
 

@@ -120,7 +120,8 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
         RunReport report = new RunReport(history, run.manifest(), warnings, folder.rollouts(), trained.phases(),
                 results);
-        String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
+        String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data())
+                + (trained.saves() && trained.kept() != trained.done() ? " · saved after step " + trained.kept() : "");
         boolean checked = trained.saves() && settings.run().hasVerdict();
         WorseAnswers worse = run.check().worseAnswers();
         if (checked) {

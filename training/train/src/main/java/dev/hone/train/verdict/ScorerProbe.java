@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import dev.hone.train.classes.WordCounts;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.online.collect.Scorers;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Verdict;
 import dev.hone.config.io.TryParse;

@@ -1,11 +1,11 @@
-package dev.hone.train.verdict;
+package dev.hone.train.classes;
 
 import module java.base;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.reward.metric.Scripts;
 
 /** Answers and classifies texts by TF-IDF of their words and character groups, in time linear in the training rows. */
-final class WordCounts {
+public final class WordCounts {
     private static final int BUCKETS = 1 << 18;
     /** The weights of a classifier take at most 32 MB. With many classes, features share a weight. */
     private static final int WEIGHTS = 1 << 23;
@@ -26,7 +26,7 @@ final class WordCounts {
     private record Features(int[] buckets, double[] values) {}
 
     /** @param training may read its texts from the disk */
-    WordCounts(List<String> training, Runnable guard) {
+    public WordCounts(List<String> training, Runnable guard) {
         this.training = training;
         this.guard = guard;
         for (String text : training) {
@@ -63,7 +63,7 @@ final class WordCounts {
     }
 
     /** For each text, the index of the training text with the largest cosine. */
-    int[] nearest(List<String> texts) {
+    public int[] nearest(List<String> texts) {
         record Entry(int text, double value) {}
         Map<Integer, List<Entry>> index = new HashMap<>();
         for (int text = 0; text < texts.size(); text++) {
@@ -95,7 +95,7 @@ final class WordCounts {
     }
 
     /** Gives the labels of each text; see {@link #fit}. */
-    List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {
+    public List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {
         return texts.stream().map(fit(labels, multiLabel))
                 .map(ClassifierSpec.NONE.withSeveralLabels(multiLabel)::labels).toList();
     }
@@ -106,7 +106,7 @@ final class WordCounts {
      * @param labels the labels of each training text, from 0
      * @param multiLabel whether a text can have any number of labels
      */
-    Function<String, double[]> fit(List<List<Integer>> labels, boolean multiLabel) {
+    public Function<String, double[]> fit(List<List<Integer>> labels, boolean multiLabel) {
         int classes = Math.max(1, labels.stream().flatMap(List::stream).mapToInt(label -> label).max().orElse(0)) + 1;
         ClassifierSpec spec = ClassifierSpec.NONE.withSeveralLabels(multiLabel);
         float[][] weights = new float[Math.min(BUCKETS, WEIGHTS / classes)][classes];

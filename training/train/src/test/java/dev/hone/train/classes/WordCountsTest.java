@@ -1,4 +1,4 @@
-package dev.hone.train.verdict;
+package dev.hone.train.classes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

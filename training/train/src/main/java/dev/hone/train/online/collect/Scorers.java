@@ -1,4 +1,4 @@
-package dev.hone.train.verdict;
+package dev.hone.train.online.collect;
 
 import module java.base;
 import dev.hone.reward.Rewards;
