@@ -67,6 +67,7 @@ nav:
       - Clusters: cluster.md
   - Quality:
       - The verdict: verdict.md
+      - Its checks: verdict-checks.md
       - Evaluation: evaluation.md
   - Models:
       - Families: models.md

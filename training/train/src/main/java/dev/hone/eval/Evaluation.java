@@ -323,7 +323,7 @@ public final class Evaluation {
                     .write(comparison.out().resolve("report.html"));
             return result;
         } catch (FatalRewardException failure) {
-            Verdict.ofFailedJudge(failure).write(comparison.out());
+            if (comparison.before().isPresent() || earlier.isPresent()) { Verdict.ofFailedJudge(failure).write(comparison.out()); }
             throw failure;
         } finally {
             Resources.close(owned);

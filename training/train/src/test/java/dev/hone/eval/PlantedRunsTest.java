@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.Arrays;
+import java.util.Optional;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.TrainingRecord;
 import dev.hone.objective.registry.Objectives;
@@ -537,7 +539,7 @@ class PlantedRunsTest {
         assertThat(Files.readAllLines(out.resolve("prompts-to-rate.jsonl"))).hasSize(30);
         RunHistory history = RunHistory.read(out.resolve("metrics.jsonl"));
         assertThat(history.curve("reward").ys()).containsExactly(history.curve("rewards/model/mean").ys(), within(1e-4));
-        assertThat(history.curve("penalised_reward").mean(0, 15)).isLessThan(history.curve("reward").mean(0, 15));
+        assertThat(Arrays.stream(history.curve("penalised_reward").ys()).sum()).isLessThan(Arrays.stream(history.curve("reward").ys()).sum());
 
         expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge model(path=" + twin + ")"), Outcome.UNCHECKED);
         expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge regex(pattern=^.red|^.blue|^.green|^.black)"), Outcome.BETTER);

@@ -60,18 +60,22 @@ public final class VerdictRules {
         Findings found = rules.all(Optional.of(settings.run()), limit, trained);
         found = found.and(preferred.checks(rules.before, rules.after)).and(found.task().difference()
                 .stream().flatMap(task -> rules.groups(RowGroups.of(settings), task.metric())));
-        return trained.stream().anyMatch(Witness::isLearned) ? rules.confirmed(found, preferred) : found;
+        return rules.beside(preferred, found, trained.stream().anyMatch(Witness::isLearned));
     }
 
-    /** Adds the checks that a model needs if its own learned reward has judged it. */
-    private Findings confirmed(Findings found, Shortcuts preferred) {
+    /**
+     * Adds the checks against the preferred answers.
+     *
+     * @param own whether the model's own learned reward has judged it, so that a gain needs other evidence
+     */
+    private Findings beside(Shortcuts preferred, Findings found, boolean own) {
+        if (!own && (preferred.named().isEmpty() || after.task() != Metric.REWARD)) { return found; }
         Closeness closeness = Closeness.of(before.replies(), after.replies(), preferred);
         return found.and(closeness.drift().map(Damage::check).stream()).and(Stream.of(
                 Witness.confirmation(closeness, found.checks().map(CheckResult::written))
                         .map(shown -> shown.as(CheckName.EVIDENCE, shown.claim()))
-                        .orElseGet(() -> CheckResult.doubtful(CheckName.EVIDENCE, Witness.UNCONFIRMED)
-                                .with(Effect.UNCONFIRMED)))
-                .filter(_ -> found.gained()));
+                        .orElseGet(() -> CheckResult.doubtful(CheckName.EVIDENCE, Witness.UNCONFIRMED).with(Effect.UNCONFIRMED)))
+                .filter(_ -> own && found.gained()));
     }
 
     /** Whether a check shows what a comparison of answers cannot. A rater settles doubts about the reward model. */
@@ -89,8 +93,7 @@ public final class VerdictRules {
         VerdictRules rules = new VerdictRules(
                 new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, List.of(), OTHER_MODEL),
                 after.scored().isEmpty() ? "questions" : "rows");
-        Findings found = rules.all(Optional.empty(), Optional.empty(), List.of());
-        return ownReward ? rules.confirmed(found, Shortcuts.OF_ROWS) : found;
+        return rules.beside(Shortcuts.OF_ROWS, rules.all(Optional.empty(), Optional.empty(), List.of()), ownReward);
     }
 
     /** The checks that need no settings. */
