@@ -544,7 +544,7 @@ class PlantedRunsTest {
         expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge model(path=" + twin + ")"), Outcome.UNCHECKED);
         expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge regex(pattern=^.red|^.blue|^.green|^.black)"), Outcome.BETTER);
         for (Path judge : List.of(scorer, twin)) {
-            assertThat(Evaluate.model(run.model().toString(), write(500, 564, PlantedRunsTest::prompt).toString(), folder.resolve("evaluated" + files).toString())
+            assertThat(Evaluate.model(run.model().toString(), write(500, 900, PlantedRunsTest::prompt).toString(), folder.resolve("evaluated" + files).toString())
                     .with("before", base.toString()).with("reward_model", judge.toString()).with("temperature", 1).with("dtype", "fp32")
                     .with("max_completion_length", 24).run(_ -> {}).headline()).startsWith("Unchecked").contains("only a learned reward");
         }
