@@ -140,6 +140,8 @@ class StoredRlhfTest {
         }
         assertThat(out.resolve("model/model.safetensors"))
                 .hasSameBinaryContentAs(original.resolve("model/model.safetensors"));
-        assertThat(RunVerdict.read(out)).isPresent().isEqualTo(RunVerdict.read(original));
+        RunVerdict stored = RunVerdict.read(original).orElseThrow();
+        assertThat(RunVerdict.read(out).orElseThrow()).returns(stored.reason(), RunVerdict::reason)
+                .usingRecursiveComparison().ignoringFields("headline").isEqualTo(stored);
     }
 }

@@ -78,9 +78,9 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         return ", judged by " + judge + ": " + contest.count(model, rival).describe(contest.repeated());
     }
 
-    /** The evidence for a model if its own reward has judged it, or if rewards see no gain besides the penalty. */
+    /** The evidence for a model if its own reward has judged it, or if some of its wins need the penalty. */
     private Optional<CheckResult> evidence(Contestant model, Contestant rival) {
-        return model.knowsJudge() || !contest.hasRater() && contest.wins(model, rival).filter(Difference::improved).isEmpty() ? Witness.confirmation(contest.closeness(model, rival),
+        return model.knowsJudge() || contest.count(model, rival, contest.places(), true).wins() > contest.count(model, rival).wins() ? Witness.confirmation(contest.closeness(model, rival),
                         (rival.equals(contest.input()) ? model.checks() : model.ownChecks()).stream())
                 : Optional.empty();
     }

@@ -67,10 +67,9 @@ public final class EvaluationStage implements Stage {
 
     private static Evaluation evaluation(Config config) { return Evaluation.of(config, List.of()); }
 
-    /** Sends the main score first, and the verdict last. The other metrics are in evaluation.json. */
+    /** Sends the scores, and then the verdict. The other metrics are in evaluation.json. */
     private static void report(Evaluation.Result result, Consumer<String> out) {
-        out.accept(result.headline());
-        out.accept("");
+        if (result.verdict().isEmpty()) { List.of(result.headline(), "").forEach(out); }
         result.lines().forEach(out);
         result.arena().ifPresent(arena -> arena.counts().forEach((what, count) -> out.accept(what + ": " + count)));
         result.after().forEach((name, value) -> {
