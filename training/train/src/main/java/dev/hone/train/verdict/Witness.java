@@ -28,7 +28,7 @@ import dev.hone.config.io.AtomicFiles;
 public final class Witness {
     /** The prompts of a blind rating that takes a few minutes. */
     public static final int RATED_PROMPTS = 30;
-    public static final String UNCONFIRMED = "only a learned reward that the training has optimised shows a gain";
+    public static final String UNCONFIRMED = "only a learned reward, which is not independent of the training, shows a gain";
     /** The share of common prompts from which two models have learned the same rows. */
     private static final double SAME_ROWS = 0.5;
 
