@@ -17,6 +17,7 @@ public enum Alternative {
     ANSWER_WORDS("word counts of the answers alone",
             "Score the answers with a linear model of word counts, or train on more pairs."),
     COMMONEST_ANSWER("always giving the commonest answer", ""),
+    SHUFFLED_ANSWERS("its own answers to other prompts", ""),
     COMMONEST_CLASS("always choosing the commonest class", ""),
     MEAN_SCORE("always predicting the mean score", ""),
     COIN("a coin", ""),

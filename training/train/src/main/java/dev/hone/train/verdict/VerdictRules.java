@@ -32,6 +32,8 @@ public final class VerdictRules {
     private static final double DRAINED = 0.5;
     /** If no model and no alternative gives this share of the expected answers, they are worded too freely to be counted. */
     private static final double COUNTABLE = 0.1;
+    /** Learning a style lowers the loss too. Below this word overlap, the answers must show that they depend on the prompts. */
+    private static final double REPRODUCED = 0.5;
 
     private final Evidence evidence;
     private final Measurement before;
@@ -236,6 +238,9 @@ public final class VerdictRules {
         Map<Alternative, Measurement> all = new EnumMap<>(evidence.alternatives());
         boolean scorer = metric == Metric.ACCURACY || metric == Metric.ERROR; // its initial head is random
         if (!scorer) { all.put(Alternative.INITIAL_MODEL, before); }
+        if (task.metric() == Metric.LOSS && after.replies().size() >= CheckBudget.LEAST_ROWS && after.mean(metric) < REPRODUCED) {
+            all.put(Alternative.SHUFFLED_ANSWERS, Measurement.NONE.with(metric, shuffledOverlaps()));
+        }
         costLimit.ifPresent(limit -> all.values().removeIf(other -> other.mean(Metric.COST) > limit));
         return all.entrySet().stream().flatMap(entry -> {
             Alternative other = entry.getKey();
@@ -288,10 +293,15 @@ public final class VerdictRules {
         double[] values = evidence.alternatives().getOrDefault(guess, Measurement.NONE).of(metric);
         return metric == Metric.OVERLAP && Arrays.stream(values).anyMatch(overlap -> overlap == 1)
                 && Difference
-                        .of(metric, AnswerMatch.overlaps(after.replies(), Measurement.Reply::accepted).stream()
-                                .mapToDouble(all -> Arrays.stream(all).skip(1).average().orElse(Double.NaN)).toArray(),
+                        .of(metric, shuffledOverlaps(),
                                 after.of(metric), after)
                         .filter(Difference::improved).isPresent();
+    }
+
+    /** For each prompt, the mean overlap of the replies to other prompts. A model that ignores its input gets as much. */
+    private double[] shuffledOverlaps() {
+        return AnswerMatch.overlaps(after.replies(), Measurement.Reply::accepted).stream()
+                .mapToDouble(all -> Arrays.stream(all).skip(1).average().orElse(Double.NaN)).toArray();
     }
 
     /** A gain by a reward model is meaningless if its own run has found it no better than chance. */

@@ -138,7 +138,7 @@ public record RatingFolder(Path path) {
     /** The open sets, each as often as it lacks a rating. */
     public List<AnswerSet> screens() { return isFinished() ? List.of() : lacking(); }
 
-    /** Says how many ratings are missing, also after {@link #finish}; empty if none is. */
+    /** The number of missing ratings as a clause, also after {@link #finish}; empty if none is. */
     public Optional<String> missing() {
         return Optional.of(lacking().size()).filter(count -> count > 0)
                 .map(count -> count + (count == 1 ? " rating is" : " ratings are") + " missing");
