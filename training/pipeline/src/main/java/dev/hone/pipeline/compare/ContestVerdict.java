@@ -15,7 +15,6 @@ import dev.hone.train.report.Advice;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.report.Verdict.Check;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.CheckBudget;
