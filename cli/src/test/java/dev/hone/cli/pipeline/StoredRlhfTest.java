@@ -3,17 +3,17 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.train.checkpoint.FileDigest;
-import org.junit.jupiter.params.provider.CsvSource;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.HubFolder;
 import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.testkit.Clone;
+import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A finished {@code hone rlhf} of a release stays finished, and an interrupted one continues. All their paths have changed. */

@@ -1,7 +1,6 @@
 package dev.hone.serve.board;
 
 import module java.base;
-import dev.hone.stored.StoredJob;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
@@ -15,8 +14,9 @@ import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.stored.StoredWarnings;
 import dev.hone.serve.openai.ScoringModel;
+import dev.hone.stored.StoredJob;
+import dev.hone.stored.StoredWarnings;
 import dev.hone.train.report.MetricTitle;
 import dev.hone.train.report.WorseAnswers;
 import tools.jackson.databind.JsonNode;

@@ -1,8 +1,6 @@
 package dev.hone.serve.board;
 
 import module java.base;
-import dev.hone.stored.StoredJob;
-import dev.hone.stored.StoredVerdict;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.LockFile;
 import dev.hone.config.io.TryParse;
@@ -10,6 +8,8 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
 import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
+import dev.hone.stored.StoredJob;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.checkpoint.RunFolder;

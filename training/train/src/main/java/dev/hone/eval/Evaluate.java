@@ -6,12 +6,12 @@ import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.train.loop.Evaluator;
-import dev.hone.train.task.DataCheck;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.task.DataCheck;
 
 /**
  * Runs {@code hone evaluate} from Java code.

@@ -1,16 +1,8 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.config.Config;
-import dev.hone.train.report.Advice;
-import dev.hone.train.verdict.Witness;
-import dev.hone.train.report.Verdict;
-import dev.hone.train.loop.Resources;
-import dev.hone.train.verdict.Findings;
-import dev.hone.reward.FatalRewardException;
-import dev.hone.train.verdict.Difference;
-import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.judge.JudgeSettings;
@@ -18,12 +10,14 @@ import dev.hone.eval.judge.PairJudge;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
+import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FieldAccuracy;
+import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Diversity;
@@ -39,14 +33,20 @@ import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
+import dev.hone.train.loop.Resources;
 import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WarningLog;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.Witness;
 
 /**
  * Evaluates a model: generates answers to questions and scores them with rules, text metrics, reward models, services

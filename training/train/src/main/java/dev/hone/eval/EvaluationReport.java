@@ -3,8 +3,8 @@ package dev.hone.eval;
 import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
-import dev.hone.train.report.Verdict;
 import dev.hone.eval.statistics.Comparison;
+import dev.hone.train.report.Verdict;
 
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.FieldAccuracy;

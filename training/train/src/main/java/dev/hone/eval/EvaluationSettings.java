@@ -1,13 +1,13 @@
 package dev.hone.eval;
 
 import module java.base;
-import tools.jackson.databind.JsonNode;
 import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.TryParse;
 import dev.hone.train.task.AnswerSchema;
+import tools.jackson.databind.JsonNode;
 
 /** Settings of the comparison and the limits. */
 @SettingGroup("Comparison and limits")

@@ -1,8 +1,6 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.train.verdict.Findings;
-import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.text.data.file.Origin;
@@ -10,6 +8,8 @@ import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.CheckName;
 import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.Findings;
 import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.VerdictRules;
 import java.util.ArrayList;

@@ -1,9 +1,6 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.rollout.Request;
-import dev.hone.train.verdict.ReplyWriter;
-import dev.hone.rollout.DrawKey;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
@@ -12,8 +9,10 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
+import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ReplyDecoder;
+import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
@@ -25,6 +24,7 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * Generates a model's answers and scores them.

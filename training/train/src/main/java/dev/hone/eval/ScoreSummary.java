@@ -1,11 +1,6 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.train.verdict.VerdictRules;
-import dev.hone.train.verdict.Difference;
-import dev.hone.train.verdict.CheckResult;
-import dev.hone.train.verdict.CheckName;
-import dev.hone.train.verdict.CheckBudget;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Resampling;
@@ -13,6 +8,11 @@ import dev.hone.eval.statistics.Sample;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.CountScore;
 import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.verdict.CheckBudget;
+import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.VerdictRules;
 import tools.jackson.databind.node.ObjectNode;
 
 /**

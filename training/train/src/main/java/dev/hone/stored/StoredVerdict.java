@@ -1,13 +1,13 @@
 package dev.hone.stored;
 
 import module java.base;
-import dev.hone.train.report.Verdict;
-import dev.hone.train.report.RunVerdict;
-import dev.hone.train.report.Metric;
-import dev.hone.train.report.Advice;
-import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.Metric;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Check;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
 
 /** Reads verdicts of all versions. Early files have only sentences, from which the values are inferred. */

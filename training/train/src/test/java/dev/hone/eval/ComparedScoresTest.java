@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
-import dev.hone.train.report.RunVerdict;
 import com.sun.net.httpserver.HttpServer;
-import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Comparison;
+import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
+import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;

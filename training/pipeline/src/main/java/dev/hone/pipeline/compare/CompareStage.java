@@ -1,9 +1,6 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.ReplyWriter;
-import dev.hone.train.report.Verdict;
-import dev.hone.reward.FatalRewardException;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
@@ -15,6 +12,7 @@ import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.rollout.GenerationDefaults;
@@ -24,9 +22,11 @@ import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.memory.Inference;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.ReplyWriter;
 import tools.jackson.databind.node.ObjectNode;
 
 /**

@@ -1,16 +1,16 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.CheckBudget;
-import dev.hone.train.verdict.Difference;
-import dev.hone.train.verdict.Closeness;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.Closeness;
 import dev.hone.train.verdict.Collapse;
 import dev.hone.train.verdict.Damage;
+import dev.hone.train.verdict.Difference;
 
 /**
  * Chooses among models. The input model leads at first. Each later model takes the lead if it wins more prompts than it

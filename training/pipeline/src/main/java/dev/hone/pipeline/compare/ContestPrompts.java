@@ -1,16 +1,16 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.text.Role;
-import dev.hone.train.verdict.ReplyWriter;
-import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.config.Config;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
+import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.text.Role;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * The prompts of a comparison, as one model reads them. Its place in a file identifies a prompt.

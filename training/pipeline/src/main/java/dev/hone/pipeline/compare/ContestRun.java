@@ -1,28 +1,28 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.Witness;
-import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.verdict.CheckResult.Effect;
-import dev.hone.train.verdict.CheckResult;
-import dev.hone.train.verdict.CheckName;
-import dev.hone.stored.StoredVerdict;
 import dev.hone.config.Config;
-import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.AnswerSampler;
+import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Verdict;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.train.verdict.Measurement.Reply;
+import dev.hone.train.verdict.Witness;
 
 /** Has the answers of a comparison written and ranked. */
 record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, TrainingJob.RunContext context) {

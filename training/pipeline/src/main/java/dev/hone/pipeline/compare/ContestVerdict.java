@@ -1,25 +1,25 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.Witness;
 import dev.hone.eval.statistics.WinCount;
-import dev.hone.train.verdict.Measurement.Reply;
-import dev.hone.pipeline.rater.Rater;
-import dev.hone.train.verdict.Findings;
-import dev.hone.train.verdict.CheckResult.Effect;
-import dev.hone.train.verdict.Difference;
-import dev.hone.train.verdict.CheckResult;
 import dev.hone.pipeline.compare.Contest.Match;
+import dev.hone.pipeline.rater.Rater;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.ReportPage;
-import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.Measurement.Reply;
 import dev.hone.train.verdict.VerdictRules;
+import dev.hone.train.verdict.Witness;
 
 /**
  * The checks of a contest: the winner against the input model, and each step against the best model before it.

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.Witness;
 import dev.hone.config.ConfigException;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.model.ModelException;
@@ -19,6 +18,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.report.Verdict.Check;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.Witness;
 
 /** Lets the rater compare the reward model's picks with the winner's usual answers. It does not affect the verdict. */
 record PickCheck(ContestAnswers writer, Rater rater) {

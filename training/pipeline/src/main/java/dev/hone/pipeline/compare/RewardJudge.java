@@ -1,7 +1,6 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.online.collect.Scorers;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;
@@ -17,6 +16,7 @@ import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.online.collect.OutlierPenalty;
+import dev.hone.train.online.collect.Scorers;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;

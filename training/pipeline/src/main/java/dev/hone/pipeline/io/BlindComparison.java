@@ -1,8 +1,6 @@
 package dev.hone.pipeline.io;
 
 import module java.base;
-import dev.hone.text.Role;
-import dev.hone.train.verdict.ReplyWriter;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
@@ -17,6 +15,7 @@ import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
+import dev.hone.text.Role;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
@@ -27,6 +26,7 @@ import dev.hone.train.data.AnyData;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.settings.ColumnSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * Lets two models answer the same prompts, so that people can compare the answers without knowing their authors.

@@ -1,8 +1,6 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
-import dev.hone.train.verdict.ReplyWriter;
-import dev.hone.train.verdict.NoVerdictException;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -37,6 +35,8 @@ import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.NoVerdictException;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * Samples the answers of models, with one model in memory at a time. It stores each answer, because ratings belong to

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
-import dev.hone.train.online.collect.Scorers;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.pipeline.io.Results;
@@ -18,6 +17,7 @@ import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.SyncedLog;
+import dev.hone.train.online.collect.Scorers;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import tools.jackson.databind.JsonNode;

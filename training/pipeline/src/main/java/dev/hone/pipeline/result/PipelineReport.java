@@ -1,11 +1,11 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
-import dev.hone.pipeline.stage.Stage;
-import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelineStage;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.Curve;
 import dev.hone.train.report.KeyMetrics;

@@ -1,19 +1,19 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
-import dev.hone.train.verdict.Findings;
-import dev.hone.train.verdict.CheckResult.Effect;
-import dev.hone.train.verdict.CheckResult;
-import dev.hone.stored.StoredVerdict;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Check;
 import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckResult;
+import dev.hone.train.verdict.CheckResult.Effect;
+import dev.hone.train.verdict.Findings;
 
 /** Combines the verdicts of a pipeline's stages. The last training compares its model with the pipeline's first one. */
 public final class PipelineVerdict {

@@ -3,7 +3,6 @@ package dev.hone.pipeline.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.train.report.ReportPage;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
@@ -13,8 +12,9 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
-import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.Measurement.Reply;
 import dev.hone.train.verdict.Shortcuts;

@@ -1,32 +1,32 @@
 package dev.hone.eval.judge;
 
 import module java.base;
-import dev.hone.model.hub.DTypeChoice;
-import dev.hone.model.hub.WeightFormat;
-import dev.hone.rollout.sampling.Sampling;
-import dev.hone.rollout.Rollout;
-import dev.hone.train.verdict.ReplyWriter;
-import dev.hone.text.data.Passage;
-import dev.hone.model.hub.Models;
-import dev.hone.rollout.ModelText;
-import dev.hone.model.ModelException;
-import dev.hone.reward.registry.Judges;
-import dev.hone.reward.judge.chat.JudgeReward;
-import dev.hone.text.Image;
-import dev.hone.model.HubConfig;
-import dev.hone.tensor.Device;
-import dev.hone.model.backbone.Decoder;
-import dev.hone.tensor.ComputeDType;
-import dev.hone.text.data.Columns;
 import dev.hone.eval.statistics.LengthControlled;
+import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.DTypeChoice;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.reward.judge.chat.ChatReply;
 import dev.hone.reward.judge.chat.Criteria;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.chat.PairVerdict;
+import dev.hone.reward.registry.Judges;
+import dev.hone.rollout.ModelText;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.tensor.ComputeDType;
+import dev.hone.tensor.Device;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.Passage;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * Compares the answers of two models. Each pair is judged in both orders, since judges are biased towards a position. A

@@ -1,14 +1,14 @@
 package dev.hone.eval.judge;
 
 import module java.base;
-import dev.hone.train.report.RunVerdict.Outcome;
-import dev.hone.train.verdict.Findings;
-import dev.hone.train.verdict.Difference;
-import dev.hone.train.verdict.CheckName;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.Difference;
+import dev.hone.train.verdict.Findings;
 
 /**
  * The count of a {@link RatingFolder}.

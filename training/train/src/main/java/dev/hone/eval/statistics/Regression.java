@@ -1,10 +1,10 @@
 package dev.hone.eval.statistics;
 
 import module java.base;
-import org.hipparchus.linear.RealVector;
-import org.hipparchus.linear.RealMatrix;
-import org.hipparchus.linear.LUDecomposition;
 import org.hipparchus.linear.ArrayRealVector;
+import org.hipparchus.linear.LUDecomposition;
+import org.hipparchus.linear.RealMatrix;
+import org.hipparchus.linear.RealVector;
 
 /** A logistic regression, fitted by Newton's method. */
 final class Regression {

@@ -1,18 +1,18 @@
 package dev.hone.train.report;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFolder;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether a trained model is better on new rows than its alternatives without training. It is stored as

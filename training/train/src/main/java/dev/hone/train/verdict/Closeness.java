@@ -1,8 +1,8 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.verdict.Measurement.Reply;
 import dev.hone.train.report.Metric;
+import dev.hone.train.verdict.Measurement.Reply;
 
 /**
  * How near the answers of two models are to the held-out preferred answers.

@@ -1,15 +1,15 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.eval.statistics.WinCount;
-import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.offline.RewardQuality.Interval;
-import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Distributions;
 import dev.hone.eval.statistics.Sample;
+import dev.hone.eval.statistics.WinCount;
+import dev.hone.train.offline.RewardQuality.Interval;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.verdict.CheckResult.Effect;
 
 /**
  * The change of a metric on the same rows.

@@ -1,12 +1,12 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.classes.WordCounts;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.train.classes.ClassResults;
 import dev.hone.train.classes.FittedHead;
+import dev.hone.train.classes.WordCounts;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;

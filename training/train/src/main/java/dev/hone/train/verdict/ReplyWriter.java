@@ -1,9 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.config.Config;
-import dev.hone.text.template.ChatTemplate;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.DrawKey;
@@ -22,7 +20,9 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Passage;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.checkpoint.ResultCache;
+import dev.hone.train.settings.DataSettings;
 import tools.jackson.databind.JsonNode;
 
 /**

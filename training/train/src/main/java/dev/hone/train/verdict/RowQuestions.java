@@ -1,7 +1,6 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.classes.WordCounts;
 import dev.hone.config.io.RowList;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.ReplyDecoder;
@@ -17,6 +16,7 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ReplyParts;
+import dev.hone.train.classes.WordCounts;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.report.Metric;
 import dev.hone.train.task.Task;

@@ -1,8 +1,6 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.text.data.RowImages;
-import dev.hone.text.Message;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
@@ -23,6 +21,8 @@ import dev.hone.rollout.ModelText;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
+import dev.hone.text.Message;
+import dev.hone.text.data.RowImages;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.UnavailableException;

@@ -1,6 +1,5 @@
 package dev.hone.train.verdict;
 
-import dev.hone.train.classes.WordCounts;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
@@ -16,6 +15,7 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.classes.ClassResults;
+import dev.hone.train.classes.WordCounts;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.report.Metric;

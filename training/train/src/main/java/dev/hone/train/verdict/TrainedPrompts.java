@@ -1,8 +1,8 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.config.io.TryParse;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.TrainingRecord;
 import dev.hone.runtime.classify.TextClassifier;

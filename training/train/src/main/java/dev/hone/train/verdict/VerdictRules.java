@@ -1,13 +1,13 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.plan.RewardPlan;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
+import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.data.guess.ClassNames;
 import dev.hone.train.data.RowGroups;
+import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;

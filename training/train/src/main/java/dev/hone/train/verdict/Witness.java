@@ -1,28 +1,28 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.online.collect.Scorers;
-import dev.hone.train.report.Advice;
-import dev.hone.train.report.Verdict;
-import dev.hone.config.io.TryParse;
-import dev.hone.model.StoredManifest;
-import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.settings.RunSettings;
-import dev.hone.reward.RewardText;
-import dev.hone.train.settings.RewardSettings;
-import dev.hone.reward.RewardScores;
-import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.plan.RewardPlan;
-import dev.hone.reward.RewardInput;
 import dev.hone.config.Problem;
-import dev.hone.train.report.Metric;
-import dev.hone.config.io.Log;
-import dev.hone.reward.registry.Judges;
-import dev.hone.reward.judge.chat.JudgeReward;
-import dev.hone.hub.Hub;
-import dev.hone.train.verdict.CheckResult.Effect;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Log;
+import dev.hone.config.io.TryParse;
+import dev.hone.hub.Hub;
+import dev.hone.model.StoredManifest;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.RewardText;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.Judges;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.online.collect.Scorers;
+import dev.hone.train.plan.RewardPlan;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.Metric;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.settings.RunSettings;
+import dev.hone.train.verdict.CheckResult.Effect;
 
 /** Evidence that a training has not optimised. A learned reward cannot confirm its own policy. */
 public final class Witness {

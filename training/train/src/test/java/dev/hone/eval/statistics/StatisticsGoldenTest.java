@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
-import dev.hone.reward.judge.chat.ChatReply;
-import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.eval.judge.PairJudge;
+import dev.hone.reward.judge.chat.AnswerPair;
+import dev.hone.reward.judge.chat.ChatReply;
 import dev.hone.reward.metric.Bleu;
 import dev.hone.reward.metric.Chrf;
 import dev.hone.reward.metric.SetMetric;

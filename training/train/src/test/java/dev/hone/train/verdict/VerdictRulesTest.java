@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
-import dev.hone.stored.StoredVerdict;
 import dev.hone.reward.RewardInput;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Origin;

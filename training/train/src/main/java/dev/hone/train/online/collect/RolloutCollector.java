@@ -1,8 +1,8 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
-import dev.hone.reward.NamedReward;
 import dev.hone.environment.Task;
+import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Score;

@@ -1,14 +1,14 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
-import dev.hone.reward.Rewards;
-import dev.hone.reward.RewardScores;
-import dev.hone.reward.registry.RewardRules;
-import dev.hone.reward.RewardInput;
-import dev.hone.train.loop.Resources;
 import dev.hone.reward.NamedReward;
-import dev.hone.reward.registry.Judges;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.Judges;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.loop.Resources;
 
 /** Opened rewards that score the answers of several models. A judge compares only the answers to one prompt. */
 public final class Scorers implements AutoCloseable {
