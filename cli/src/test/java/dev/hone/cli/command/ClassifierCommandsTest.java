@@ -171,7 +171,8 @@ class ClassifierCommandsTest {
         Cli compared = Cli.run("evaluate", "--model", at("run"), "--before", at("old"), "--out", at("evaluation"),
                 "--data", table("text,label", 6, row -> text(row == 5 ? 1 : 3 * row) + (row == 5 ? ",y" : ",x")));
         assertThat(compared.code()).as(compared.err()).isZero();
-        assertThat(compared.out()).contains("verdict: unchecked: accuracy went from 100 % (earlier model) to 83 % on 6 rows")
+        assertThat(compared.out())
+                .contains("verdict: unchecked: accuracy went from 100 % (earlier model) to 83 % on 6 rows")
                 .containsOnlyOnce("could tell").doesNotContain("question", "reward", "win rate", "collapse", "words");
         String needed = compared.out().replaceAll("(?s).*about (\\d+ rows could tell).*", "$1");
         assertThat(folder.resolve("evaluation/report.html")).content().contains(needed);

@@ -97,7 +97,8 @@ class CompareStageTest {
                 "(from the stage red)");
         assertDelivers(out.resolve("red/model"));
         assertThat(out.resolve("pipeline.html")).content().containsOnlyOnce("<h2>Training curves")
-                .containsSubsequence("random held-out prompts", "<h2>Checks", "red is better than the input model", "cat is vetoed");
+                .containsSubsequence("random held-out prompts", "<h2>Checks", "red is better than the input model",
+                        "cat is vetoed");
         assertThat(run().out()).contains("(from the stage red)").doesNotContain(" ran ");
         assertThat(run("--skip", "compare").out()).contains("(from the stage red)");
 
@@ -264,15 +265,18 @@ class CompareStageTest {
         new RatingRules(2, "").write(ratings.path());
         ratings.finish();
 
-        assertThat(run(flags.split(" ")).out()).contains("verdict: better: red against the input model, judged by people: 20 wins", "28 ratings are missing");
+        assertThat(run(flags.split(" ")).out()).contains(
+                "verdict: better: red against the input model, judged by people: 20 wins", "28 ratings are missing");
     }
 
     private static void preferTheTrainedModel(RatingFolder ratings, int prompts) throws IOException {
-        Files.write(new AnnotationFolder(ratings.path()).judgements(), ratings.asked().stream().limit(prompts).map(set -> {
-            Item item = set.item();
-            int trained = item.answers().indexOf(set.answers().getLast().text());
-            return RowImages.line(Map.of("item", item.id(), "state", "done", "groups", List.of(List.of(trained), List.of(1 - trained))));
-        }).toList());
+        Files.write(new AnnotationFolder(ratings.path()).judgements(),
+                ratings.asked().stream().limit(prompts).map(set -> {
+                    Item item = set.item();
+                    int trained = item.answers().indexOf(set.answers().getLast().text());
+                    return RowImages.line(Map.of("item", item.id(), "state", "done", "groups",
+                            List.of(List.of(trained), List.of(1 - trained))));
+                }).toList());
     }
 
     @Test

@@ -211,7 +211,8 @@ public final class Board {
         StoredManifest about = run.about();
         Path job = run.folder().root().resolve(StoredJob.FILE); // hone rlhf has no manifest
         Object settings = Files.isRegularFile(job)
-                ? TryParse.json(Json.MAPPER, new String(AtomicFiles.read(job), StandardCharsets.UTF_8)).filter(JsonNode::isObject)
+                ? TryParse.json(Json.MAPPER, new String(AtomicFiles.read(job), StandardCharsets.UTF_8))
+                        .filter(JsonNode::isObject)
                         .<Object>map(json -> json.asObject().retain("settings", "flags", "chosen")).orElse(Map.of())
                 : about.settings();
         return Json.object("folder", run.folder().root().toString(), "command", about.command(), "settings",

@@ -66,14 +66,16 @@ class BoardTest {
     void aJobOfRlhfShowsItsSettings() throws IOException {
         RunFixtures.run(folder.resolve("job"), 10, 0.1);
         Files.writeString(folder.resolve("job/rlhf.json"), "{\"settings\": {\"rater\": \"people\"}, \"digests\": {}}");
-        assertThat(get("/board/about?run=job").path("settings").toString()).isEqualTo("{\"settings\":{\"rater\":\"people\"}}");
+        assertThat(get("/board/about?run=job").path("settings").toString())
+                .isEqualTo("{\"settings\":{\"rater\":\"people\"}}");
     }
 
     @Test
     void aRisingHeldOutLossIsNoOverfittingInARunOnRewards() throws IOException {
         for (String metric : List.of("loss", "reward")) {
             RunCurves curves = new RunCurves(Files.write(folder.resolve(metric + ".jsonl"), IntStream.range(1, 6)
-                    .mapToObj(step -> "{\"step\": %d, \"eval_loss\": %d, \"%s\": 1}".formatted(step, step - 9, metric)).toList()));
+                    .mapToObj(step -> "{\"step\": %d, \"eval_loss\": %d, \"%s\": 1}".formatted(step, step - 9, metric))
+                    .toList()));
             curves.update();
             assertThat(RunWarnings.of(curves)).hasSize(metric.equals("loss") ? 1 : 0);
         }

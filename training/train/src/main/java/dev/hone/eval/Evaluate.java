@@ -78,7 +78,8 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     }
 
     private Evaluation evaluation(Consumer<String> messages) {
-        return Evaluation.of(DataCheck.resolve(Methods.reader(SETTINGS).bind(settings, ""), Models.names(messages)), checks);
+        return Evaluation.of(DataCheck.resolve(Methods.reader(SETTINGS).bind(settings, ""), Models.names(messages)),
+                checks);
     }
 
     /**

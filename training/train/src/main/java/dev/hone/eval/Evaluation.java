@@ -110,7 +110,8 @@ public final class Evaluation {
         this.unscored = onlyChecks && chosen.isEmpty() && given.isEmpty();
         if (onlyChecks && !unscored) { rewards.require(given); }
         Set<String> names = new TreeSet<>();
-        Stream.concat(chosen.stream().map(each -> Map.entry(each.name(), each.weight())), given.stream().map(each -> Map.entry(each.name(), each.weight())))
+        Stream.concat(chosen.stream().map(each -> Map.entry(each.name(), each.weight())),
+                given.stream().map(each -> Map.entry(each.name(), each.weight())))
                 .forEach(check -> {
                     names.add(check.getKey());
                     if (check.getValue() <= 0) { (check.getValue() < 0 ? penalties : unweighted).add(check.getKey()); }
@@ -154,8 +155,10 @@ public final class Evaluation {
     /** @param config has the {@link Evaluate#SETTINGS} */
     @Internal
     public static Evaluation of(Config config, List<NamedReward> given) {
-        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class), config.get(RewardSettings.class),
-                config.get(ComparisonSettings.class), config.get(EvaluationSettings.class), config.get(JudgeSettings.class), given);
+        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
+                config.get(RewardSettings.class),
+                config.get(ComparisonSettings.class), config.get(EvaluationSettings.class),
+                config.get(JudgeSettings.class), given);
     }
 
     /** If the settings name no score, this reads the questions and chooses one. */
@@ -323,7 +326,9 @@ public final class Evaluation {
                     .write(comparison.out().resolve("report.html"));
             return result;
         } catch (FatalRewardException failure) {
-            if (comparison.before().isPresent() || earlier.isPresent()) { Verdict.ofFailedJudge(failure).write(comparison.out()); }
+            if (comparison.before().isPresent() || earlier.isPresent()) {
+                Verdict.ofFailedJudge(failure).write(comparison.out());
+            }
             throw failure;
         } finally {
             Resources.close(owned);

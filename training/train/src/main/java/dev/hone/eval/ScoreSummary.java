@@ -49,12 +49,16 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                     found.questionsNeeded(), found.visible());
         }
 
-        private Other with(Verdict conclusion, OptionalLong rows, double least) { return new Other(value, difference, interval, conclusion, questions, rows, least); }
+        private Other with(Verdict conclusion, OptionalLong rows, double least) {
+            return new Other(value, difference, interval, conclusion, questions, rows, least);
+        }
 
         private Interval negated() { return new Interval(-interval.high(), -interval.low()); }
 
         /** The difference with its interval. */
-        String change() { return signed(difference) + " (" + signed(interval.low()) + " to " + signed(interval.high()) + ")"; }
+        String change() {
+            return signed(difference) + " (" + signed(interval.low()) + " to " + signed(interval.high()) + ")";
+        }
 
         /** Whether the score has changed, but has no direction that is better. */
         boolean isUndirected() {
@@ -158,7 +162,8 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 interval = new Interval(Math.min(interval.low(), equal.low()), Math.max(interval.high(), equal.high()));
             }
         }
-        return new Other(paired.score() - difference, difference, interval, Comparison.verdict(interval), rows, OptionalLong.empty(),
+        return new Other(paired.score() - difference, difference, interval, Comparison.verdict(interval), rows,
+                OptionalLong.empty(),
                 Double.NaN);
     }
 
@@ -184,21 +189,29 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 + " on " + before.questions + " questions";
     }
 
-    private ScoreSummary with(Optional<Other> comparison) { return new ScoreSummary(name, value, interval, questions, missing, comparison, settings); }
+    private ScoreSummary with(Optional<Other> comparison) {
+        return new ScoreSummary(name, value, interval, questions, missing, comparison, settings);
+    }
 
     /** Returns a copy without its comparison if that says "better". */
     ScoreSummary withoutGain() { return with(other.filter(each -> each.verdict() != Verdict.BETTER)); }
 
     /** Returns a copy for a score whose changes are neither better nor worse. */
     ScoreSummary undirected() {
-        return with(other.map(each -> each.verdict == Verdict.NO_DIFFERENCE ? each : each.with(Verdict.NO_DIFFERENCE, OptionalLong.empty(), Double.NaN)));
+        return with(other.map(each -> each.verdict == Verdict.NO_DIFFERENCE
+                ? each
+                : each.with(Verdict.NO_DIFFERENCE, OptionalLong.empty(), Double.NaN)));
     }
 
     /** Returns a copy for a score whose lower values are better. */
-    ScoreSummary lowerIsBetter() { return with(other.map(each -> each.with(Comparison.verdict(each.negated()), each.needed, each.visible))); }
+    ScoreSummary lowerIsBetter() {
+        return with(other.map(each -> each.with(Comparison.verdict(each.negated()), each.needed, each.visible)));
+    }
 
     /** Returns a copy with another estimate of the questions that would show a difference. */
-    ScoreSummary needing(OptionalLong needed) { return with(other.map(each -> each.with(each.verdict, needed, each.visible))); }
+    ScoreSummary needing(OptionalLong needed) {
+        return with(other.map(each -> each.with(each.verdict, needed, each.visible)));
+    }
 
     /** Returns a copy with these settings. */
     ScoreSummary with(String text) {

@@ -525,28 +525,39 @@ class PlantedRunsTest {
 
     @Test
     void aRewardModelAndItsTwinCannotConfirmTheirPolicy() throws IOException {
-        IntFunction<Map<String, Object>> pairs = i -> Map.of("prompt", "Item " + i, "chosen", " " + WORDS.get(i % 4) + words(i), "rejected", " " + WORDS.get(4 + i % 11) + words(i));
+        IntFunction<Map<String, Object>> pairs = i -> Map.of("prompt", "Item " + i, "chosen",
+                " " + WORDS.get(i % 4) + words(i), "rejected", " " + WORDS.get(4 + i % 11) + words(i));
         String quick = "--learning_rate 3e-3 --max_steps 30 --verdict false --seed ";
         Path scorer = run("reward", pairs, quick + 1).model();
         Path twin = run("reward", pairs, quick + 2).model();
         Path out = folder.resolve("own-reward");
-        String flags = ONLINE + "--learning_rate 1e-3 --max_steps 15 --outlier_penalty 4 --resume true --out " + out + " --reward_model " + scorer;
+        String flags = ONLINE + "--learning_rate 1e-3 --max_steps 15 --outlier_penalty 4 --resume true --out " + out
+                + " --reward_model " + scorer;
 
         RunSummary run = run("grpo", PlantedRunsTest::prompt, flags);
         expect(run, Outcome.UNCHECKED);
         assertThat(run.verdict().headline()).contains("mean reward rose", "only a learned reward");
-        assertThat(run.verdict().advice()).contains("hone annotate --model " + run.model(), "--data " + out.resolve("prompts-to-rate.jsonl"));
+        assertThat(run.verdict().advice()).contains("hone annotate --model " + run.model(),
+                "--data " + out.resolve("prompts-to-rate.jsonl"));
         assertThat(Files.readAllLines(out.resolve("prompts-to-rate.jsonl"))).hasSize(30);
         RunHistory history = RunHistory.read(out.resolve("metrics.jsonl"));
-        assertThat(history.curve("reward").ys()).containsExactly(history.curve("rewards/model/mean").ys(), within(1e-4));
-        assertThat(Arrays.stream(history.curve("penalised_reward").ys()).sum()).isLessThan(Arrays.stream(history.curve("reward").ys()).sum());
+        assertThat(history.curve("reward").ys()).containsExactly(history.curve("rewards/model/mean").ys(),
+                within(1e-4));
+        assertThat(Arrays.stream(history.curve("penalised_reward").ys()).sum())
+                .isLessThan(Arrays.stream(history.curve("reward").ys()).sum());
 
-        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge model(path=" + twin + ")"), Outcome.UNCHECKED);
-        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge regex(pattern=^.red|^.blue|^.green|^.black)"), Outcome.BETTER);
+        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge model(path=" + twin + ")"),
+                Outcome.UNCHECKED);
+        expect(run("grpo", PlantedRunsTest::prompt,
+                flags + " --verdict_judge regex(pattern=^.red|^.blue|^.green|^.black)"), Outcome.BETTER);
         for (Path judge : List.of(scorer, twin)) {
-            assertThat(Evaluate.model(run.model().toString(), write(500, 900, PlantedRunsTest::prompt).toString(), folder.resolve("evaluated" + files).toString())
-                    .with("before", base.toString()).with("reward_model", judge.toString()).with("temperature", 1).with("dtype", "fp32")
-                    .with("max_completion_length", 24).run(_ -> {}).headline()).startsWith("Unchecked").contains("only a learned reward");
+            assertThat(Evaluate
+                    .model(run.model().toString(), write(500, 900, PlantedRunsTest::prompt).toString(),
+                            folder.resolve("evaluated" + files).toString())
+                    .with("before", base.toString()).with("reward_model", judge.toString()).with("temperature", 1)
+                    .with("dtype", "fp32")
+                    .with("max_completion_length", 24).run(_ -> {}).headline()).startsWith("Unchecked")
+                    .contains("only a learned reward");
         }
     }
 
@@ -556,7 +567,8 @@ class PlantedRunsTest {
         Path plain = run("sft", PlantedRunsTest::fact, idle).model();
         Path instructed = run("sft", PlantedRunsTest::fact, idle + " --system_prompt Briefly").model();
 
-        Evaluation.Result result = Evaluate.model(instructed.toString(), facts.toString(), folder.resolve("instructed").toString())
+        Evaluation.Result result = Evaluate
+                .model(instructed.toString(), facts.toString(), folder.resolve("instructed").toString())
                 .with("before", plain.toString()).with("max_completion_length", 4).with("dtype", "fp32")
                 .check("seen", input -> Score.of(input.messages().getFirst().content().equals("Briefly"))).run(_ -> {});
 

@@ -81,7 +81,8 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         Sampling compared = config.get(CompareSettings.class).answerTemperature().map(own::withTemperature).orElse(own);
         String system = ContestPrompts.systemPrompt(config);
         if (!system.isEmpty() && !system.equals(ReplyWriter.savedSystemPrompt(Stream.of(winner)))) {
-            config.get(DataSettings.class).text(winner).template().ifPresent(template -> template.withDefaults(system).save(delivered));
+            config.get(DataSettings.class).text(winner).template()
+                    .ifPresent(template -> template.withDefaults(system).save(delivered));
         }
         Path file = delivered.resolve(GgufGeneration.FILE);
         Optional<ObjectNode> stored = Results.read(file, ObjectNode.class);

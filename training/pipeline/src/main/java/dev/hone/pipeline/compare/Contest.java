@@ -45,7 +45,8 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
 
     private boolean isAhead(Contestant model, Contestant rival) {
         WinCount count = count(model, rival, places(), true);
-        return count.prompts() >= CheckBudget.LEAST_ROWS && (count.rate() > 0.5 || count.rate() == 0.5 && borrowsPrompt && rival.equals(input()));
+        return count.prompts() >= CheckBudget.LEAST_ROWS
+                && (count.rate() > 0.5 || count.rate() == 0.5 && borrowsPrompt && rival.equals(input()));
     }
 
     /** Damage on more prompts in the rival outweighs the model's own, unless nearly all answers have that. */
@@ -103,6 +104,8 @@ record Contest(List<Contestant> models, List<Ranking> rankings, RatedAnswers rat
     private double lead(Ranking ranking, int model, int rival, boolean choosing) {
         if (hasRater || ranking.scores().isEmpty()) { return ranking.lead(model, rival); }
         double lead = Ranking.of(ranking.set(), ranking.scores().getLast()).lead(model, rival);
-        return lead > 0 && !choosing && Ranking.of(ranking.set(), ranking.scores().getFirst()).lead(model, rival) <= 0 ? 0 : lead;
+        return lead > 0 && !choosing && Ranking.of(ranking.set(), ranking.scores().getFirst()).lead(model, rival) <= 0
+                ? 0
+                : lead;
     }
 }

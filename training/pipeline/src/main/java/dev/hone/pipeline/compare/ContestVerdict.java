@@ -47,10 +47,10 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         return new Choice(winner(), contest.places().stream().limit(SHOWN).map(i -> {
             SequencedMap<String, String> given = new LinkedHashMap<>();
             contest.models().forEach(
-                            model -> given.put(
-                                    (model.equals(contest.input()) ? "Before training" : "After " + model.name())
-                                            + (model.equals(winner) ? ReportPage.CHOSEN : ""),
-                                    model.answers().get(i).answer()));
+                    model -> given.put(
+                            (model.equals(contest.input()) ? "Before training" : "After " + model.name())
+                                    + (model.equals(winner) ? ReportPage.CHOSEN : ""),
+                            model.answers().get(i).answer()));
             return new ReportPage.Answers(winner.answers().get(i).prompt(), given);
         }).toList());
     }
@@ -79,9 +79,11 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
 
     /** The evidence for a model if its own reward has judged it, or if some of its wins need the penalty. */
     private Optional<CheckResult> evidence(Contestant model, Contestant rival) {
-        return model.knowsJudge() || contest.count(model, rival, contest.places(), true).wins() > contest.count(model, rival).wins() ? Witness.confirmation(contest.closeness(model, rival),
-                        (rival.equals(contest.input()) ? model.checks() : model.ownChecks()).stream())
-                : Optional.empty();
+        return model.knowsJudge()
+                || contest.count(model, rival, contest.places(), true).wins() > contest.count(model, rival).wins()
+                        ? Witness.confirmation(contest.closeness(model, rival),
+                                (rival.equals(contest.input()) ? model.checks() : model.ownChecks()).stream())
+                        : Optional.empty();
     }
 
     private CheckResult task() {

@@ -35,7 +35,8 @@ record PipelineReport(PipelineRun run) {
             if (choice.isEmpty()) { WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()); }
             RunFolder folder = new RunFolder(stage.folder());
             if (Files.isRegularFile(folder.report())) {
-                Optional<Verdict> own = StoredVerdict.read(stage.folder()).filter(_ -> choice.isEmpty() || stage.kind().makes() == Stage.Makes.REWARD_MODEL);
+                Optional<Verdict> own = StoredVerdict.read(stage.folder())
+                        .filter(_ -> choice.isEmpty() || stage.kind().makes() == Stage.Makes.REWARD_MODEL);
                 reports.put(out.toAbsolutePath().relativize(folder.report().toAbsolutePath()),
                         stage.name() + own.map(each -> " · " + each.headline()).orElse(""));
             }
@@ -45,7 +46,9 @@ record PipelineReport(PipelineRun run) {
                     .limit(history.names().contains("cost") ? 2 : 1);
             for (String metric : Stream.concat(main, StageResult.addedRewards(history.names())).toList()) {
                 Map<String, Curve> lines = curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
-                if (history.curve("eval_" + metric).size() > 0) { lines.put(stage.name() + ", held-out", history.curve("eval_" + metric)); }
+                if (history.curve("eval_" + metric).size() > 0) {
+                    lines.put(stage.name() + ", held-out", history.curve("eval_" + metric));
+                }
                 lines.put(stage.name() + ", training", history.curve(metric));
             }
         }

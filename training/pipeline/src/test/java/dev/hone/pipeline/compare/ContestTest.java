@@ -78,7 +78,8 @@ class ContestTest {
                 .map(each -> each.set().isEqual() ? each : new Ranking(each.set(), Ranking.State.OPEN, List.of())))
                 .toList();
         if (!penalised.isEmpty()) {
-            rankings = rankings.stream().map(each -> new Ranking(each.set(), each.state(), List.of(scores, penalised))).toList();
+            rankings = rankings.stream().map(each -> new Ranking(each.set(), each.state(), List.of(scores, penalised)))
+                    .toList();
         }
         Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
                 hasRater, repeated, false);
@@ -239,7 +240,8 @@ class ContestTest {
             ContestVerdict result = withPolicy(planted(kind));
 
             assertThat(result.choice().winner()).isEqualTo(1);
-            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("After sft · your model", "After grpo");
+            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("After sft · your model",
+                    "After grpo");
             assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
             assertThat(result.verdict().lines()).anyMatch(line -> line.contains("grpo is vetoed, because"));
         }

@@ -103,7 +103,9 @@ public record Comparison(int questions, double difference, Interval interval, do
 
     /** The conclusion from the interval of a difference. */
     @Internal
-    public static Verdict verdict(Interval interval) { return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE; }
+    public static Verdict verdict(Interval interval) {
+        return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
+    }
 
     /** Whether a 95 % interval still excludes 0 as one of several comparisons, with Bonferroni's correction. */
     @Internal

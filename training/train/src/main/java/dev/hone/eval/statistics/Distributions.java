@@ -16,7 +16,9 @@ public final class Distributions {
     static double student(double t, double degrees) { return new TDistribution(degrees).cumulativeProbability(t); }
 
     /** The 97.5 % quantile of Student's t. */
-    static double studentQuantile(double degrees) { return new TDistribution(degrees, 1e-11).inverseCumulativeProbability(0.975); }
+    static double studentQuantile(double degrees) {
+        return new TDistribution(degrees, 1e-11).inverseCumulativeProbability(0.975);
+    }
 
     /**
      * The share of bootstrap draws below a 95 % interval: 2.5 % for many rows, less for few, because draws have a smaller

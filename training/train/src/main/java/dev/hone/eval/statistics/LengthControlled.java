@@ -28,7 +28,8 @@ public record LengthControlled(double winRate, List<Double> weights) {
                 new double[]{1, deviation == 0 ? 0 : Math.tanh(longer[i] / deviation)}, preferences[i], 1)).toList();
         boolean decided = Arrays.stream(preferences).allMatch(each -> each == 1)
                 || Arrays.stream(preferences).allMatch(each -> each == 0);
-        double[] weights = Regression.fit(rows, MatrixUtils.createRealIdentityMatrix(2).scalarMultiply(decided || deviation == 0 ? RIDGE : 1e-12));
+        double[] weights = Regression.fit(rows,
+                MatrixUtils.createRealIdentityMatrix(2).scalarMultiply(decided || deviation == 0 ? RIDGE : 1e-12));
         return new LengthControlled(Regression.probability(weights[0]), Arrays.stream(weights).boxed().toList());
     }
 }

@@ -112,7 +112,8 @@ public record Ratings(Map<String, Double> ratings, Map<String, Interval> interva
                 pairs.add(new Regression.Row(lead, wins[i][j] + added, wins[i][j] + wins[j][i] + 2 * added));
             }
         }
-        return Arrays.stream(Regression.fit(pairs, MatrixUtils.createRealMatrix(models, models).scalarAdd(1.0 / models)))
+        return Arrays
+                .stream(Regression.fit(pairs, MatrixUtils.createRealMatrix(models, models).scalarAdd(1.0 / models)))
                 .map(each -> CENTRE + SCALE * each).toArray();
     }
 }

@@ -23,7 +23,8 @@ final class Regression {
                 RealVector features = new ArrayRealVector(row.features, false);
                 double expected = probability(features.dotProduct(weights));
                 gradient.combineToSelf(1, row.wins - row.trials * expected, features);
-                curvature = curvature.add(features.outerProduct(features.mapMultiply(row.trials * expected * (1 - expected))));
+                curvature = curvature
+                        .add(features.outerProduct(features.mapMultiply(row.trials * expected * (1 - expected))));
             }
             RealVector step = new LUDecomposition(curvature, 0).getSolver().solve(gradient);
             weights.combineToSelf(1, 1 / Math.max(1, step.getLInfNorm() / 2), step);

@@ -192,7 +192,9 @@ public final class ReportPage {
     public ReportPage answers(String heading, List<Answers> prompts) {
         return section(heading, join(prompts, each -> "<article class=\"card sample\">"
                 + textBlock("prompt", "Prompt", each.prompt()) + "<div class=\"answers\">"
-                + join(each.given().entrySet(), answer -> textBlock(answer.getKey().endsWith(CHOSEN) ? "answer chosen" : "answer", answer.getKey(), answer.getValue()))
+                + join(each.given().entrySet(),
+                        answer -> textBlock(answer.getKey().endsWith(CHOSEN) ? "answer chosen" : "answer",
+                                answer.getKey(), answer.getValue()))
                 + "</div></article>\n"));
     }
 

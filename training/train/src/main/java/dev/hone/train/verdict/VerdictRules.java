@@ -76,7 +76,8 @@ public final class VerdictRules {
         return found.and(closeness.drift().map(Damage::check).stream()).and(Stream.of(
                 Witness.confirmation(closeness, found.checks().map(CheckResult::written))
                         .map(shown -> shown.as(CheckName.EVIDENCE, shown.claim()))
-                        .orElseGet(() -> CheckResult.doubtful(CheckName.EVIDENCE, Witness.UNCONFIRMED).with(Effect.UNCONFIRMED)))
+                        .orElseGet(() -> CheckResult.doubtful(CheckName.EVIDENCE, Witness.UNCONFIRMED)
+                                .with(Effect.UNCONFIRMED)))
                 .filter(_ -> own && found.gained()));
     }
 
@@ -238,7 +239,8 @@ public final class VerdictRules {
         Map<Alternative, Measurement> all = new EnumMap<>(evidence.alternatives());
         boolean scorer = metric == Metric.ACCURACY || metric == Metric.ERROR; // its initial head is random
         if (!scorer) { all.put(Alternative.INITIAL_MODEL, before); }
-        if (task.metric() == Metric.LOSS && after.replies().size() >= CheckBudget.LEAST_ROWS && after.mean(metric) < REPRODUCED) {
+        if (task.metric() == Metric.LOSS && after.replies().size() >= CheckBudget.LEAST_ROWS
+                && after.mean(metric) < REPRODUCED) {
             all.put(Alternative.SHUFFLED_ANSWERS, Measurement.NONE.with(metric, shuffledOverlaps()));
         }
         costLimit.ifPresent(limit -> all.values().removeIf(other -> other.mean(Metric.COST) > limit));

@@ -95,13 +95,19 @@ class VerdictRulesTest {
     @CsvSource({"0, true", "1, false"})
     void aLowerLossIsNoGainIfTheAnswersBelongToOtherPrompts(int shift, boolean better) {
         BiFunction<Double, IntFunction<String>, Measurement> model = (loss, answer) -> {
-            List<Measurement.Reply> replies = IntStream.range(0, 24).mapToObj(i -> new Measurement.Reply(i, "Ask " + i, "", false,
-                    RewardInput.text("Ask " + i, answer.apply(i), Map.of()), List.of("a boat" + i + " lies near pier" + i + " at dusk"), Origin.NOWHERE)).toList();
+            List<Measurement.Reply> replies = IntStream.range(0, 24)
+                    .mapToObj(i -> new Measurement.Reply(i, "Ask " + i, "", false,
+                            RewardInput.text("Ask " + i, answer.apply(i), Map.of()),
+                            List.of("a boat" + i + " lies near pier" + i + " at dusk"), Origin.NOWHERE))
+                    .toList();
             return new Measurement(Metric.LOSS, Map.of(Metric.LOSS, losses(loss), Metric.OVERLAP,
-                    AnswerMatch.overlaps(replies, Measurement.Reply::accepted).stream().mapToDouble(all -> all[0]).toArray()), replies);
+                    AnswerMatch.overlaps(replies, Measurement.Reply::accepted).stream().mapToDouble(all -> all[0])
+                            .toArray()),
+                    replies);
         };
 
-        Verdict verdict = verdict(model.apply(2.0, i -> "word" + i), model.apply(1.0, i -> "a boat" + (i + 100 * shift) + " sails" + i + " far" + i),
+        Verdict verdict = verdict(model.apply(2.0, i -> "word" + i),
+                model.apply(1.0, i -> "a boat" + (i + 100 * shift) + " sails" + i + " far" + i),
                 RowKind.HELD_OUT, Map.of(Alternative.COMMONEST_ANSWER, model.apply(1.0, _ -> "no")));
 
         assertThat(verdict.verdict() == Outcome.BETTER).as(verdict.headline()).isEqualTo(better);
