@@ -7,7 +7,6 @@ import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
-import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.reward.FatalRewardException;
@@ -54,7 +53,7 @@ import dev.hone.train.verdict.Witness;
  */
 public final class Evaluation {
     static final String REWARD_MODEL = "model";
-    private static final String TOTAL = "reward";
+    static final String TOTAL = "reward";
     private static final String JUDGE = "judge";
 
     private final ModelSettings model;
@@ -502,7 +501,12 @@ public final class Evaluation {
         return new Result(now.answers(), questions.stream().map(Question::expected).toList(), others,
                 List.copyOf(scores), List.copyOf(findings), metrics,
                 before.map(this::metrics).orElse(Map.of()),
-                compares ? wins(now.answers(), others, Copies.among(questions)) : Optional.empty(), further,
+                compares
+                        ? EvaluationVerdict.wins(rewards.rewardModel().isPresent() && !penalties.contains(REWARD_MODEL)
+                                ? REWARD_MODEL
+                                : TOTAL, now.answers(), others, Copies.among(questions))
+                        : Optional.empty(),
+                further,
                 Optional.empty());
     }
 
@@ -564,31 +568,11 @@ public final class Evaluation {
         SetMetric metric = kind.maker().apply(references);
         int[] sizes = references.stream().mapToInt(List::size).distinct().toArray();
         ScoreSummary score = ScoreSummary.ofSet(kind.key(), metric,
-                counts(metric, now.answers().stream().map(Optional::of).toList(), expected),
-                counts(metric, others, expected), copies,
+                NamedMetric.counts(metric, now.answers().stream().map(Optional::of).toList(), expected),
+                NamedMetric.counts(metric, others, expected), copies,
                 "the row has no " + settings.answerField() + " to compare with",
                 comparison.seed()).with(metric.signature(sizes.length == 1 ? sizes[0] : 0));
         return kind.lowerIsBetter() ? score.lowerIsBetter() : score;
-    }
-
-    private static List<Optional<double[]>> counts(SetMetric metric, List<Optional<Answer>> answers,
-            List<List<String>> expected) {
-        return IntStream.range(0, answers.size()).mapToObj(i -> answers.get(i)
-                .filter(answer -> !expected.get(i).isEmpty())
-                .map(answer -> metric.counts(answer.finalAnswer(), expected.get(i)))).toList();
-    }
-
-    private Optional<Wins> wins(List<Answer> answers, List<Optional<Answer>> others, Copies copies) {
-        String by = rewards.rewardModel().isPresent() && !penalties.contains(REWARD_MODEL) ? REWARD_MODEL : TOTAL;
-        Copies both = copies.only(i -> answers.get(i).score(by).usable()
-                && others.get(i).filter(other -> other.score(by).usable()).isPresent());
-        int pairs = both.rows().size();
-        if (pairs == 0) { return Optional.empty(); }
-        ToDoubleFunction<Integer> sign = i -> Math
-                .signum(answers.get(i).score(by).total() - others.get(i).orElseThrow().score(by).total());
-        double rate = Sample.mean(both.means(i -> (1 + sign.applyAsDouble(i)) / 2));
-        return Optional.of(new Wins(by.equals(TOTAL) ? TOTAL : "reward_model", rate, Sample.share(rate, pairs),
-                Sample.mean(both.means(i -> sign.applyAsDouble(i) == 0 ? 1 : 0)), pairs));
     }
 
     /**
@@ -602,29 +586,7 @@ public final class Evaluation {
                 throw new JudgeException("scored no answer", result.score(check.name()).missing());
             }
         }
-        List<String> faults = new ArrayList<>();
-        settings.limits().forEach((name, limit) -> {
-            ScoreSummary score = name.equals(TOTAL) ? result.total() : result.score(name);
-            boolean metric = !score.settings().isEmpty() && !name.equals(judgeScore);
-            double reached = metric ? score.value() : score.atLeast();
-            boolean lower = textMetrics.stream()
-                    .anyMatch(kind -> kind.key().equals(name) && kind.lowerIsBetter());
-            if (!(lower ? reached <= limit : reached >= limit)) {
-                faults.add(name + " is " + ScoreSummary.number(reached) + ", expected at "
-                        + (lower ? "most " : "least ") + ScoreSummary.number(limit)
-                        + (metric || score.missing().isEmpty()
-                                ? ""
-                                : " (questions without a score, which count as 0: "
-                                        + (score.questions() - score.judged()) + ")"));
-            }
-        });
-        if (settings.failIfWorse()) {
-            result.scores().stream().filter(score -> score.name().equals(judgeScore))
-                    .filter(score -> score.interval().map(interval -> interval.high() < 0.5).orElse(false))
-                    .forEach(score -> faults.add("the judge prefers the previous answers: win rate "
-                            + ScoreSummary.number(score.value())));
-            faults.addAll(Regressions.of(result, !settings.groupBy().isEmpty(), unweighted));
-        }
+        List<String> faults = Regressions.faults(result, settings, textMetrics, judgeScore, unweighted);
         if (!faults.isEmpty()) {
             throw new GateException("the evaluation failed: " + String.join("; ", faults) + ". See "
                     + comparison.out().resolve("report.html"));

@@ -1,6 +1,8 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.eval.Evaluation.Wins;
+import dev.hone.eval.statistics.Sample;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.text.data.file.Origin;
@@ -70,5 +72,18 @@ final class EvaluationVerdict {
 
     private static double[] values(List<Answer> answers, Function<Answer, Score> score) {
         return answers.stream().map(score).mapToDouble(each -> each.usable() ? each.total() : Double.NaN).toArray();
+    }
+
+    /** @param by the name of the deciding score */
+    static Optional<Wins> wins(String by, List<Answer> answers, List<Optional<Answer>> others, Copies copies) {
+        Copies both = copies.only(i -> answers.get(i).score(by).usable()
+                && others.get(i).filter(other -> other.score(by).usable()).isPresent());
+        int pairs = both.rows().size();
+        if (pairs == 0) { return Optional.empty(); }
+        ToDoubleFunction<Integer> sign = i -> Math
+                .signum(answers.get(i).score(by).total() - others.get(i).orElseThrow().score(by).total());
+        double rate = Sample.mean(both.means(i -> (1 + sign.applyAsDouble(i)) / 2));
+        return Optional.of(new Wins(by.equals(Evaluation.TOTAL) ? by : "reward_model", rate, Sample.share(rate, pairs),
+                Sample.mean(both.means(i -> sign.applyAsDouble(i) == 0 ? 1 : 0)), pairs));
     }
 }

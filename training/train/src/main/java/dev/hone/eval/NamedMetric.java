@@ -21,4 +21,12 @@ record NamedMetric(String key, Function<List<List<String>>, SetMetric> maker, bo
     NamedMetric apartFrom(Set<String> checks) {
         return checks.contains(key) ? new NamedMetric(key + "_metric", maker, lowerIsBetter) : this;
     }
+
+    /** The counts of each answer; empty without an answer or an expected one. */
+    static List<Optional<double[]>> counts(SetMetric metric, List<Optional<Answer>> answers,
+            List<List<String>> expected) {
+        return IntStream.range(0, answers.size()).mapToObj(i -> answers.get(i)
+                .filter(answer -> !expected.get(i).isEmpty())
+                .map(answer -> metric.counts(answer.finalAnswer(), expected.get(i)))).toList();
+    }
 }

@@ -26,8 +26,8 @@ import dev.hone.train.settings.DataSettings;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Generates the answers of all verdicts, evaluations and comparisons. A model may reason before it answers; if that takes too long, the reasoning is
- * closed for it.
+ * Generates the answers of all verdicts, evaluations and comparisons. In {@link #replies}, a model may reason
+ * before it answers; if that takes too long, the reasoning is closed for it.
  *
  * @param constraint changes the scores of the next token
  * @param answersAtOnce whether the constraint leaves no room for reasoning
