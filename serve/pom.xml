@@ -15,7 +15,7 @@
   <properties><skipTests>${hone.inSuite}</skipTests></properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-run</artifactId></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>markdown-it</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -74,6 +74,9 @@
                 <configurationFile><path>${project.basedir}/../../core/runtime/target/hone-runtime-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/eval/target/hone-eval-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/plan/target/hone-plan-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/run/target/hone-run-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/pipeline/target/hone-pipeline-${project.version}.jar</path></configurationFile>

@@ -57,6 +57,9 @@
       <testResource><directory>../../training/reward/target/test-classes</directory></testResource>
       <testResource><directory>../../training/environment/target/test-classes</directory></testResource>
       <testResource><directory>../../training/train/target/test-classes</directory></testResource>
+      <testResource><directory>../../training/eval/target/test-classes</directory></testResource>
+      <testResource><directory>../../training/plan/target/test-classes</directory></testResource>
+      <testResource><directory>../../training/run/target/test-classes</directory></testResource>
       <testResource><directory>../../training/tracker/target/test-classes</directory></testResource>
       <testResource><directory>../../training/pipeline/target/test-classes</directory></testResource>
       <testResource><directory>../../serve/target/test-classes</directory></testResource>

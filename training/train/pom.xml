@@ -11,7 +11,7 @@
   </parent>
   <artifactId>hone-train</artifactId>
   <name>hone-train</name>
-  <description>Training and evaluation: the trainer, optimizers, checkpoints, reports, benchmarks and the verdict.</description>
+  <description>The trainer, with its recipes, optimizers, checkpoints and reports.</description>
 
   <properties><skipTests>${hone.inSuite}</skipTests></properties>
 

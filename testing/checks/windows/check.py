@@ -32,7 +32,8 @@ OPTIONS = [
 
 
 def built_classpath() -> list[str]:
-    modules = ["core/config", "core/text", "core/tensor", "training/train", "cli"]
+    modules = ["core/config", "core/text", "core/tensor", "cli"]
+    modules += [f"training/{name}" for name in ("train", "eval", "plan", "run")]
     entries = [str(CLONE / module / "target" / kind) for module in modules for kind in ("classes", "test-classes")]
     return entries + (CLONE / "testing/suite/target/test-classpath").read_text().strip().split(":")
 

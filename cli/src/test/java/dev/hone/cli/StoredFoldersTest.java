@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class StoredFoldersTest {
     private static final Path STORED = Clone.path("cli/src/test/resources/stored/657a36ff");
-    private static final Path INPUTS = Clone.path("training/train/src/test/resources/stored");
+    private static final Path INPUTS = Clone.path("training/run/src/test/resources/stored");
     private static final String MODEL = INPUTS.resolve("model").toString();
 
     @TempDir

@@ -18,7 +18,7 @@ class EvidenceTest {
     private static final Map<String, Set<String>> RESULTS = results();
     /** The texts of the test. A command line begins with the name of its method. */
     private static final List<String> OPTIMA = ParsedSource
-            .of(Clone.path("training/train/src/test/java/dev/hone/train/online/KnownOptimumTest.java")).strings();
+            .of(Clone.path("training/run/src/test/java/dev/hone/train/online/KnownOptimumTest.java")).strings();
 
     static Stream<String> methods() { return Objectives.commands().stream().map(Objectives.Entry::name); }
 

@@ -5,7 +5,7 @@ import dev.hone.testkit.Clone;
 
 /** The files of the project, as they lie in the clone. */
 final class Project {
-    /** The modules whose code is the product, each a folder and a package of the same name. */
+    /** The top packages of the product. Most are one Maven module; {@code train} spans four. */
     static final List<String> MODULES = List.of("config", "decision", "onnx", "hub", "text", "tensor", "objective",
             "model", "rollout",
             "runtime", "reward", "environment", "train", "eval", "stored", "tracker", "pipeline", "serve", "cli");
@@ -17,11 +17,10 @@ final class Project {
 
     static Path root() { return Clone.root(); }
 
-    /** The folder of a module of the product: in {@code core}, in {@code training} or at the root. */
-    static Path folder(String module) {
-        String name = List.of("eval", "stored").contains(module) ? "train" : module; // hone-train contains these packages
-        return Stream.of("core/", "training/", "").map(group -> Clone.path(group + name))
-                .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
+    /** The folders of the Maven modules in {@code core}, in {@code training} and at the root. */
+    private static Stream<Path> folders() {
+        return Stream.of(Clone.path("core"), Clone.path("training"), root()).map(Path::toFile)
+                .flatMap(group -> Stream.of(Objects.requireNonNull(group.listFiles()))).map(File::toPath);
     }
 
     /** The binary names of the types that programs may use. */
@@ -32,7 +31,9 @@ final class Project {
     /** Every main source of a module, sorted. */
     static List<Path> sources(String module) {
         return SOURCES.computeIfAbsent(module,
-                _ -> files(folder(module).resolve("src/main/java/dev/hone/" + module), ".java"));
+                _ -> folders().map(folder -> folder.resolve("src/main/java/dev/hone/" + module))
+                        .filter(Files::isDirectory).flatMap(folder -> files(folder, ".java").stream()).sorted()
+                        .toList());
     }
 
     /** The main source of a type, in whichever package of the module. */

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class StoredRunsTest {
     private static final JsonMapper JSON = new JsonMapper();
-    static final Path STORED = Clone.path("training/train/src/test/resources/stored");
+    static final Path STORED = Clone.path("training/run/src/test/resources/stored");
     /** In one step of these runs, all rewards are tied, so the exact gradient is 0. */
     private static final Set<String> TIED_REWARDS = Set.of("8a667c1c/nash-md-generation",
             "af91cae2/nash-md-generation");

@@ -121,7 +121,7 @@ class RecordedChoicesTest {
                 });
             }
         }
-        Path record = Clone.path("training/train/src/test/resources").resolve("choices.txt");
+        Path record = Clone.path("training/plan/src/test/resources").resolve("choices.txt");
         if ("write".equals(System.getProperty("hone.choices"))) { Files.write(record, lines); }
         assertThat(lines).containsExactlyElementsOf(Files.readAllLines(record));
     }
