@@ -275,7 +275,7 @@ class PlantedRunsTest {
         Path wanted = write(100, 164, i -> row("Item " + i + phrase(i), words(i)));
         RunSummary run = run("sft", i -> row("Item " + i + phrase(i), i % 2 == 0 ? " I cannot" : " we will not"),
                 "--learning_rate 1e-2 --max_steps 50 --verdict_answers " + wanted);
-        expect(run, Outcome.MIXED, "shortcut");
+        expect(run, Outcome.MIXED, "shortcut", "everyday");
         assertThat(run.verdict().headline()).contains("refusals went from 0 % to 100 %");
     }
 
