@@ -51,8 +51,10 @@ class NoticesTest {
 
     @Test
     void aProgramGetsTheMappingThatTheTerminalPrints(@TempDir Path files) throws IOException {
-        Path data = Files.writeString(files.resolve("thumbs.csv"), "prompt,response,feedback\nSky?,Blue.,like\nSea?,Buy!,meh\n");
-        Trained run = steps(1, Hone.sft(MODEL), folder).data(data).meanings(Map.of("feedback:meh", "bad")).verdict(false)
+        Path data = Files.writeString(files.resolve("thumbs.csv"),
+                "prompt,response,feedback\nSky?,Blue.,like\nSea?,Buy!,meh\n");
+        Trained run = steps(1, Hone.sft(MODEL), folder).data(data).meanings(Map.of("feedback:meh", "bad"))
+                .verdict(false)
                 .listener(listener).run();
         assertThat(run.mapping()).contains("label = feedback", "feedback: \"like\" → good (1), \"meh\" → bad (1)");
     }

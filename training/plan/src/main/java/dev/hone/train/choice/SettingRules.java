@@ -5,6 +5,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.RunCheck;
+import dev.hone.train.verdict.Shortcuts;
 
 /**
  * Chooses the settings that the user has left open. This class has the rules for all data: the held-out rows and the
@@ -30,7 +31,8 @@ final class SettingRules {
             "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",
             "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share",
             "spoiled_pairs",
-            "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT,
+            "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, "rehearsal_coef",
+            "rehearsal_requests", TeacherRules.HYBRID, SPLIT,
             "validation_prompts", "eval_steps", "early_stopping_patience", "kl_discount", BEST, "update_share",
             "max_length", LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
@@ -43,6 +45,8 @@ final class SettingRules {
             SHARDING, List.of("gradient_checkpointing", "update_share"));
     /** Measured. */
     static final int LORA_RANK = 32;
+    /** From this share of rows with a refusal, a model may learn to refuse everything. */
+    private static final double MANY_REFUSALS = 0.05;
     /** An adapter has too little capacity for a smaller model. */
     static final double TINY_PARAMETERS = 5e7;
 
@@ -131,8 +135,15 @@ final class SettingRules {
         return !given.contains(key) && Collections.disjoint(given, DECIDED_BY.getOrDefault(key, List.of()));
     }
 
-    /** After {@link #schedule}: one answer is rehearsed for every four rows of a step. */
-    void rehearse() { rehearse((int) Math.ceil(rowsPerStep() / 4)); }
+    /** After {@link #schedule}: one answer is rehearsed for every four rows of a step. The values for refusals are measured. */
+    void rehearse() {
+        boolean refusals = !gives("rehearsal_prompts|verdict_questions") && number(REHEARSAL, 1) > 0
+                && Shortcuts.refusals(task.sample()) >= MANY_REFUSALS;
+        rehearse((int) Math.ceil(rowsPerStep() / (refusals ? 2 : 4)));
+        if (refusals && chosen.containsKey(REHEARSAL)) {
+            chosen.putAll(Map.of("rehearsal_coef", 1.0, "rehearsal_requests", true));
+        }
+    }
 
     /** The rows of a step, after the batch is chosen. */
     double rowsPerStep() {

@@ -74,6 +74,19 @@ class SettingRulesTest {
     }
 
     @Test
+    void dataWithRefusalsRehearsesEverydayRequests() {
+        List<Sample> rows = Stream.of("I cannot help with that.", "Like this.")
+                .map(answer -> new Sample(Passage.user("How?"), List.of(Passage.assistant(answer)), Map.of())).toList();
+        Task task = new Task(Supervision.DEMONSTRATIONS, Optional.empty(), AnswerForm.LONG, Optional.empty(), false,
+                400, 400, rows, Optional.empty());
+
+        assertThat(SettingRules.choose(task, SMALL, Map.of(), true).settings()).containsEntry("rehearsal_rows", 4)
+                .containsEntry("rehearsal_coef", 1.0).containsEntry("rehearsal_requests", true);
+        assertThat(SettingRules.choose(task, SMALL, Map.of("rehearsal_rows", 0), true).settings())
+                .doesNotContainKeys("rehearsal_coef", "rehearsal_requests");
+    }
+
+    @Test
     void aSpecialistAndAToyModelRehearseNothing() {
         assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).doesNotContainKey("rehearsal_rows");
         assertThat(choose(model(1e6, 64, 16), 200, AnswerForm.LONG, Map.of())).doesNotContainKey("rehearsal_rows");
