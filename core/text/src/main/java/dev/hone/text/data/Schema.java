@@ -43,7 +43,8 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> promp
     }
 
     public Schema(Shape shape, Map<String, String> fields) {
-        this(shape, fields, Stream.ofNullable(fields.get("prompt")).toList(), List.of(), DialogueFormat.NONE, Set.of());
+        this(shape, fields, Optional.ofNullable(fields.get("prompt")).stream().toList(), List.of(), DialogueFormat.NONE,
+                Set.of());
     }
 
     public Schema withDialogues(DialogueFormat format) {

@@ -28,18 +28,15 @@ record TableForm(CSVFormat format, int above) {
     static TableForm of(String head, char usual) {
         Matcher declared = DECLARED.matcher(head);
         if (declared.lookingAt()) { return of(head, declared.group(1).charAt(0), 1); }
-        Map<Character, List<List<String>>> readings = new LinkedHashMap<>();
-        (usual + SEPARATORS).chars()
-                .forEach(separator -> readings.computeIfAbsent((char) separator, each -> firstRows(head, each)));
+        record Reading(char separator, List<List<String>> rows) {}
         // The texts of a single column may look like a header.
         boolean single = head.strip().lines().limit(1).anyMatch(ColumnNames::isUsual);
-        Optional<Character> named = readings.keySet().stream().filter(_ -> !single)
-                .filter(each -> readings.get(each).stream().limit(MOST_ABOVE).anyMatch(ColumnNames::areHeader))
-                .min(Comparator.comparingInt(each -> headerRow(readings.get(each))));
-        return named
-                .or(() -> readings.keySet().stream().filter(each -> !single && isRegular(readings.get(each)))
-                        .min(Comparator.comparingInt(each -> headerRow(readings.get(each)))))
-                .map(separator -> of(head, separator, headerRow(readings.get(separator))))
+        List<Reading> all = (usual + SEPARATORS).chars().distinct().filter(_ -> !single)
+                .mapToObj(each -> new Reading((char) each, firstRows(head, (char) each)))
+                .sorted(Comparator.comparingInt(each -> headerRow(each.rows))).toList();
+        return all.stream().filter(each -> each.rows.stream().limit(MOST_ABOVE).anyMatch(ColumnNames::areHeader))
+                .findFirst().or(() -> all.stream().filter(each -> isRegular(each.rows)).findFirst())
+                .map(each -> of(head, each.separator, headerRow(each.rows)))
                 .orElseGet(() -> of(head, usual, (int) head.lines().takeWhile(String::isBlank).count()));
     }
 

@@ -8,7 +8,6 @@ import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
-import dev.hone.text.data.Label;
 import dev.hone.text.data.Part;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;

@@ -6,7 +6,6 @@ import dev.hone.config.io.RowList;
 import dev.hone.decision.ClassSpelling;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.Label;
 import dev.hone.text.data.Part;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.BadRowException;

@@ -196,7 +196,7 @@ final class ColumnAdvice {
             return Optional.of(flags);
         } catch (UnclearValueException open) {
             return Optional.of(flags + ". That leaves a question: "
-                    + open.getMessage().replaceFirst("^.*?, (line|row) \\d+: ", ""));
+                    + String.valueOf(open.getMessage()).replaceFirst("^.*?, (line|row) \\d+: ", ""));
         } catch (DataException refused) {
             return Optional.empty();
         }
