@@ -46,12 +46,10 @@ public final class ExpectedAnswer {
         this.row = row;
         this.schema = schema;
         this.question = question.strip();
-        for (String column : row.fields().propertyNames()) {
-            if (!schema.prompt().contains(column)) { columns.putIfAbsent(ColumnNames.normal(column), column); }
-        }
-        for (String column : row.fields().propertyNames()) {
-            if (!schema.prompt().contains(column)) { columns.putIfAbsent(Part.english(column), column); }
-        }
+        List<String> others = row.fields().propertyNames().stream().filter(name -> !schema.prompt().contains(name))
+                .toList();
+        others.forEach(column -> columns.putIfAbsent(ColumnNames.normal(column), column));
+        others.forEach(column -> columns.putIfAbsent(Part.english(column), column));
     }
 
     /**

@@ -16,7 +16,6 @@ final class KeptSamples {
 
     private final long most;
     private final List<Sample> samples;
-    private final List<Integer> lengths = new ArrayList<>();
     private long characters;
     private long seen;
     private long step = 1;
@@ -32,8 +31,7 @@ final class KeptSamples {
         if (seen++ % step != 0) { return; }
         samples.add(sample);
         if (most == Long.MAX_VALUE) { return; }
-        lengths.add(length(sample));
-        characters += lengths.getLast();
+        characters += length(sample);
         while (characters > most && samples.size() > 1) { thin(); }
     }
 
@@ -45,11 +43,9 @@ final class KeptSamples {
 
     private void thin() {
         step *= 2;
-        for (List<?> list : List.of(samples, lengths)) {
-            int[] at = {0};
-            list.removeIf(each -> at[0]++ % 2 == 1);
-        }
-        characters = lengths.stream().mapToLong(Integer::longValue).sum();
+        int[] at = {0};
+        samples.removeIf(_ -> at[0]++ % 2 == 1);
+        characters = samples.stream().mapToLong(KeptSamples::length).sum();
     }
 
     List<Sample> all() { return samples; }

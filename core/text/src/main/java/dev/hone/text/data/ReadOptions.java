@@ -1,7 +1,7 @@
 package dev.hone.text.data;
 
-import dev.hone.text.data.file.ColumnNames;
 import module java.base;
+import dev.hone.text.data.file.ColumnNames;
 
 /**
  * Options for reading the rows of a dataset.

@@ -1,12 +1,12 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 

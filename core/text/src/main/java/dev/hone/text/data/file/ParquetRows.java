@@ -41,11 +41,9 @@ final class ParquetRows extends RowReader {
             }
             readClassNames(connection, name);
             String others = images.stream().map(column -> ", " + column + " := NULL").collect(Collectors.joining());
-            this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty()
-                    ? "t"
-                    : "struct_update(t" + others
-                            + ")")
-                    + ") AS VARCHAR)" + others.replace(" := NULL", "") + " FROM read_parquet(?) t", name);
+            String row = images.isEmpty() ? "t" : "struct_update(t" + others + ")";
+            this.rows = query(connection, "SELECT CAST(to_json(" + row + ") AS VARCHAR)"
+                    + others.replace(" := NULL", "") + " FROM read_parquet(?) t", name);
         } catch (SQLException e) {
             close();
             throw damaged(e);

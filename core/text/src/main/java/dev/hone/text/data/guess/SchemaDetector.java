@@ -245,7 +245,7 @@ public final class SchemaDetector {
                 ? advice(kind).forJudged().filter(_ -> kind != DataKind.DEMONSTRATIONS)
                 : advice(kind).forKind();
         return DataException.ofColumns(found + hint.filter(_ -> flags.isEmpty()).orElse(""),
-                flags.map(". Say what they mean, for example with "::concat).orElse("") + ".\nExpected one of:"
+                flags.map(". Give them roles, for example with "::concat).orElse("") + ".\nExpected one of:"
                         + kind.examples() + "\nor name the " + switch (kind) {
                             case DEMONSTRATIONS ->
                                 "columns: dataset_text_field for texts, messages_field for dialogues, or"

@@ -1,7 +1,6 @@
 package dev.hone.text.data.guess;
 
 import module java.base;
-import dev.hone.text.data.file.JsonText;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Part;
 import dev.hone.text.data.ReadMode;
@@ -11,6 +10,7 @@ import dev.hone.text.data.Shape;
 import dev.hone.text.data.TurnReader;
 import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.FeedbackForm;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.rating.BinaryLabel;
@@ -41,8 +41,8 @@ final class UnusedColumns {
     private final ReadMode mode;
     private final SampledColumns sampled;
     private final Map<String, Kind> kinds = new HashMap<>();
-    /** A digest of the first prompt of each conversation. */
-    private final Map<String, Integer> prompts = new HashMap<>();
+    /** A digest of the first prompt of each conversation, and the side that 1 means in each column. */
+    private final Map<String, Integer> seen = new HashMap<>();
 
     UnusedColumns(List<Row> first, ReadOptions options, ReadMode mode) {
         this.first = first;
@@ -88,7 +88,9 @@ final class UnusedColumns {
                 }
             }
             default -> {
-                if (!texts && judges(schema, column, cell, kind)) { throw judgement(row, schema, column); }
+                if (!texts && judges(schema, column, cell, kind) && !repeatsScores(row, schema, column, cell)) {
+                    throw judgement(row, schema, column);
+                }
             }
         }
     }
@@ -134,15 +136,27 @@ final class UnusedColumns {
         }
         // The user's choice decides between several judgements, and a comparison precedes the scores of its sides.
         boolean side = (schema.shape() == Shape.PREFERENCE || schema.shape() == Shape.COMPARED)
-                && Vote.words(column).size() > 1 && Vote.words(column).stream().anyMatch(SIDES::contains);
+                && (JsonText.unpacked(cell).size() == 2
+                        || Vote.words(column).size() > 1 && Vote.words(column).stream().anyMatch(SIDES::contains));
         return !side && !options.columns().namesJudgement();
+    }
+
+    /** Whether a 0 or 1 has always stood for the same winner by the scores of two answers, so that it adds nothing. */
+    private boolean repeatsScores(Row row, Schema schema, String column, JsonNode cell) {
+        double[] scores = Stream.of("first_score", "second_score").flatMap(part -> schema.column(part).stream())
+                .mapToDouble(name -> RatingCell.value(row.fields().path(name)).asDouble(0)).toArray();
+        if (scores.length < 2 || !Part.BETTER.isNamed(column) || !RatingCell.text(cell).matches("[01]")) {
+            return false;
+        }
+        int side = Double.compare(scores[0], scores[1]) * (RatingCell.text(cell).equals("1") ? 1 : -1);
+        return side == 0 || seen.computeIfAbsent(column, _ -> side) == side;
     }
 
     /** Whether a row has a single question, and another one than the first row with its id. */
     private boolean isFollowUp(Row row, Schema schema, String id) {
         List<JsonNode> asked = schema.prompt().stream().map(row.fields()::path).toList();
         return !asked.isEmpty() && schema.column("history").isEmpty() && asked.stream().noneMatch(JsonNode::isContainer)
-                && prompts.computeIfAbsent(id, _ -> asked.hashCode()) != asked.hashCode();
+                && seen.computeIfAbsent(id, _ -> asked.hashCode()) != asked.hashCode();
     }
 
     private DataException judgement(Row row, Schema schema, String column) {

@@ -114,7 +114,7 @@ public final class Meanings {
         if (value.isEmpty()) { return row.unexpected(column, cell, "one of " + String.join(", ", choices)); }
         return new UnclearValueException(
                 row.origin() + ": the column " + column + " has the unknown value \"" + Row.shortened(value) + "\"",
-                "Say what it means, as in " + flag(column, value, choices[0]) + "; it can also mean "
+                "Define it, as in " + flag(column, value, choices[0]) + "; it can also mean "
                         + String.join(" or ", List.of(choices).subList(1, choices.length)));
     }
 }

@@ -1,9 +1,9 @@
 package dev.hone.text.data.rating;
 
 import module java.base;
-import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.ColumnNames;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.rating.Rating.Kind;
 import tools.jackson.databind.JsonNode;
 

@@ -1,8 +1,8 @@
 package dev.hone.text.data.rating;
 
+import module java.base;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
-import module java.base;
 
 /** The values of a column with judgements, each with its meaning and its number of cells. */
 public record Values(String column, List<Value> values) {

@@ -296,4 +296,15 @@ class MappingTest {
         assertThat(rows(DataKind.DEMONSTRATIONS, "--prompt_field prompt --completion_field chosen"))
                 .containsExactly("Sky?: Blue.");
     }
+
+    @Test
+    void aJudgementThatRepeatsTheComparisonDoesNotStopIt() throws IOException {
+        write("prompt;chosen;rejected;rating", "Sky?;Blue.;Green.;[9, 1]");
+        assertThat(rows(DataKind.PREFERENCES, "")).containsExactly("Sky?: Blue. > Green.");
+        String rows = "prompt;answer_a;answer_b;score_a;score_b;labels\nSky?;Blue.;Green.;7;3;1\nSum?;5;Four.;2;9;";
+        write(rows + 0);
+        assertThat(rows(DataKind.PREFERENCES, "")).containsExactly("Sky?: Blue. > Green.", "Sum?: Four. > 5");
+        write(rows + 1);
+        assertThatThrownBy(() -> rows(DataKind.PREFERENCES, "")).hasMessageContaining("line 3: the column labels");
+    }
 }
