@@ -107,6 +107,9 @@
                   <exclude>dev.hone.hub.Hub#push(java.nio.file.Path,java.lang.String,java.util.Optional,java.lang.String,java.util.function.Consumer)</exclude>
                   <!-- No break: the manual calls only a method of the same name in another type. -->
                   <exclude>dev.hone.serve.ServerSettings#key(java.util.Map)</exclude>
+                  <!-- No break: the same builders have these methods from CommonOptions.Data. -->
+                  <exclude>dev.hone.MethodOptions$Labelled#columns(java.util.Map)</exclude>
+                  <exclude>dev.hone.MethodOptions$Labelled#ratingScale(java.util.Map)</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
