@@ -38,7 +38,7 @@ class DataCommandTest {
 
     @Test
     void aBadRowIsToldWithFileAndLineAndLeftOutWhenAsked() throws IOException {
-        Path file = rows(ROWS + "{\"question\": true, \"answer\": \"x\"}\n");
+        Path file = rows(ROWS + "{\"question\": null, \"answer\": \"x\"}\n");
         Cli cli = data(file, "--chat_template", "chatml");
         assertThat(cli.code()).isEqualTo(2);
         assertThat(cli.err()).contains("rows.jsonl", "4", "question").doesNotContain("    at ");

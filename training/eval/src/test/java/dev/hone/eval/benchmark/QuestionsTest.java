@@ -76,7 +76,7 @@ class QuestionsTest {
         assertThatThrownBy(() -> read("s.jsonl", rows, Map.of()))
                 .hasMessageContainingAll("line 2: field answer: found the number 4", "its number from 0");
         assertThat(read("s.jsonl", rows, Map.of("skip_bad_rows", true)).items()).hasSize(1);
-        assertThat(notes).anyMatch(note -> note.contains("1 bad rows were skipped"));
+        assertThat(notes).anyMatch(note -> note.contains("1 rows were skipped"));
         assertThatThrownBy(() -> read("s.csv", "question,choices,answer\nWhy?,x or y,0\n", Map.of()))
                 .hasMessageContainingAll("line 2: field choices", "expected a list");
     }

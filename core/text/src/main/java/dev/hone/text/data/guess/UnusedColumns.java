@@ -53,7 +53,8 @@ final class UnusedColumns {
 
     /** @throws DataException with the flags that map or ignore the column */
     void check(Row row, Schema schema) {
-        if (!mode.trains() || schema.shape() == Shape.PROMPT) { return; }
+        // In rows that Hone has labelled, the further columns come from the prompt and do not judge the new answers.
+        if (!mode.trains() || schema.shape() == Shape.PROMPT || row.fields().has("labelled_by")) { return; }
         row.fields().forEachEntry((column, cell) -> {
             boolean turns = schema.column("messages").filter(column::equals).isPresent();
             if (!turns && (schema.fields().containsValue(column) || schema.prompt().contains(column))) { return; }

@@ -102,7 +102,9 @@ class RatingFolderTest {
         Sample row = read(("{'prompt': 'q', 'level': 3, " + columns + "}").replace('\'', '"'), DataKind.PROMPTS);
         RatingFolder ratings = new RatingFolder(folder);
         ratings.ask(List.of(AnswerSet.of(row, set("", "a", "b").answers())));
-        String line = RowImages.line(ratings.asked().getFirst().pair(0, 1));
+        Map<String, Object> labelled = ratings.asked().getFirst().pair(0, 1);
+        labelled.put("labelled_by", "people");
+        String line = RowImages.line(labelled);
         Sample pair = read(line, DataKind.PREFERENCES);
 
         assertThat(line).contains("\"level\":3");
