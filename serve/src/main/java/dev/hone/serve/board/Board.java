@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import tools.jackson.databind.node.ObjectNode;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
@@ -213,7 +214,7 @@ public final class Board {
         Object settings = Files.isRegularFile(job)
                 ? TryParse.json(Json.MAPPER, new String(AtomicFiles.read(job), StandardCharsets.UTF_8))
                         .filter(JsonNode::isObject)
-                        .<Object>map(json -> json.asObject().retain("settings", "flags", "chosen")).orElse(Map.of())
+                        .<Object>map(json -> ((ObjectNode) json).retain("settings", "flags", "chosen")).orElse(Map.of())
                 : about.settings();
         return Json.object("folder", run.folder().root().toString(), "command", about.command(), "settings",
                 settings, "machine", about.machine(), "versions", about.versions(),

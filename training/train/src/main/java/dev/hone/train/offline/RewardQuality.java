@@ -113,7 +113,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
             oneSquares += (one[i] - oneMean) * (one[i] - oneMean);
             otherSquares += (other[i] - otherMean) * (other[i] - otherMean);
         }
-        double scale = Math.sqrt(oneSquares) * Math.sqrt(otherSquares);
+        double scale = Math.sqrt(oneSquares * otherSquares);
         return scale > 0 ? OptionalDouble.of(together / scale) : OptionalDouble.empty();
     }
 
