@@ -18,17 +18,24 @@ class ArchitecturePageTest {
     /** The rows of the table of packages: a module, and its packages from left to right. */
     static Stream<List<String>> packageRows() {
         return section("Modules").lines().filter(line -> line.startsWith("| `"))
+                .map(line -> line.replaceAll("\\(#.*?\\)", ""))
                 .map(line -> Pattern.compile("[a-z.]+").matcher(line).results().map(MatchResult::group).toList());
+    }
+
+    /** Three modules have their packages below {@code dev.hone}, partly among those of {@code train}. */
+    private static List<String> packages(List<String> row) {
+        String root = row.getFirst().matches("eval|plan|run") ? "dev.hone" : "dev.hone." + row.getFirst();
+        return row.stream().skip(1).map(name -> name.equals("root") ? root : root + "." + name).toList();
     }
 
     @ParameterizedTest
     @MethodSource("packageRows")
     void aPackageUsesOnlyThoseToItsLeft(List<String> row) {
-        String root = "dev.hone." + row.getFirst();
-        List<String> packages = row.stream().skip(1).map(name -> name.equals("root") ? root : root + "." + name)
-                .toList();
+        List<String> packages = packages(row);
+        List<String> listed = packageRows().flatMap(each -> packages(each).stream()).toList();
         List<JavaClass> classes = ArrowsTest.CLASSES.stream()
-                .filter(type -> (type.getPackageName() + ".").startsWith(root + "."))
+                .filter(type -> packages.contains(type.getPackageName()) || !listed.contains(type.getPackageName())
+                        && (type.getPackageName() + ".").startsWith("dev.hone." + row.getFirst() + "."))
                 .filter(type -> !type.getSimpleName().equals("package-info")).toList();
         assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
                 .containsExactlyInAnyOrderElementsOf(packages);

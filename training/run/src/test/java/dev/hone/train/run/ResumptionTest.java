@@ -68,7 +68,7 @@ class ResumptionTest {
                 "learning_rate: found 0.001, expected 2.0E-5", "optim: found lion, expected adamw",
                 "seed: found 7, expected 42", "gradient_accumulation_steps: found 4, expected 8",
                 "lr_scheduler_type: found cosine, expected linear",
-                "label_smoothing: found 0.1, expected 0.0", "max_length: found 12, expected 1024",
+                "label_smoothing: found 0.1, expected 0.0", "max_length: found 12, expected unset",
                 "training rows: found");
     }
 

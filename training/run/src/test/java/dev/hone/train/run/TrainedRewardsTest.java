@@ -38,8 +38,9 @@ class TrainedRewardsTest {
     @Test
     void theExpectedBin() {
         Path model = trained("reward-bins", "--reward_bins", "3");
-        Path pairs = RecipeRuns.in(folder).write("pairs", IntStream.range(0, 8).mapToObj(i -> ("{\"prompt\": \"\","
-                + " \"chosen\": \"No %d, nobody knows\", \"rejected\": \"It is %d.\"}").formatted(i, i)).toList());
+        Path pairs = RecipeRuns.in(folder).write("pairs", IntStream.range(0, 8)
+                .mapToObj(i -> "{\"chosen\": \"No %d, nobody knows\", \"rejected\": \"It is %d.\"}".formatted(i, i))
+                .toList());
         assertThat(learned("by-bins", "--reward_model", model.toString(), "--gate_data", pairs.toString())).hasSize(2)
                 .satisfies(rewards -> assertThat(Arrays.stream(rewards)).allMatch(mean -> mean > 0.01 && mean < 1.99));
     }
