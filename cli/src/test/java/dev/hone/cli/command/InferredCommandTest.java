@@ -54,7 +54,7 @@ class InferredCommandTest {
             "scores, '', ilql", "lists, '', dpo", "prompts, --reward length(target=5), grpo",
             "demonstrations, --reward numeric_match --beta 0.1, grpo", "prompts, --reward_model /r --max_steps 3, grpo",
             "own, '--columns prompt=q,chosen=good,rejected=bad', dpo",
-            "pairs, --prompt_field prompt --completion_field chosen, dpo", "pairs, --dataset_text_field chosen, sft",
+            "pairs, --prompt_field prompt --completion_field chosen, sft", "pairs, --dataset_text_field chosen, sft",
             "demonstrations, --privileged_context completion, sdft",
             "demonstrations, --teacher_url http://localhost:1/v1, gkd"})
     void takesTheMethodThatFits(String rows, String more, String method) throws IOException {
@@ -66,7 +66,7 @@ class InferredCommandTest {
     @Test
     void anUnclearJudgementIsNoReasonForSft() throws IOException {
         List<String> words = words("ranks", "");
-        assertThatThrownBy(() -> resolved(words)).hasMessageContainingAll("ranks=rank", "hone sft");
+        assertThatThrownBy(() -> resolved(words)).hasMessageContainingAll("ranks=rank", "--ignore_columns rank");
         assertThat(found(words("ranks", "--columns ranks=rank"), _ -> {})).isEqualTo("ilql");
         assertThat(resolved(words("ranks", "--columns ranks=rank"))).contains("--learning_rate");
     }

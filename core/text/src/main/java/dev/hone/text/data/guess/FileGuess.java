@@ -65,7 +65,11 @@ final class FileGuess {
     Stream<Schema> schemas() { return Stream.concat(Stream.of(schema), mixed.stream()); }
 
     /** The schema with only the columns as unused that no row uses. */
-    Schema described() { return schema.using(mixed.map(Schema::texts).orElse(Set.of())); }
+    Schema described() {
+        String label = schema.shape() == Shape.TEXT ? options.columns().parts().get("label") : null; // of a classifier
+        return schema.with(label == null ? Map.of() : Map.of("label", label))
+                .using(mixed.map(Schema::texts).orElse(Set.of()));
+    }
 
     Stream<String> ignored() {
         return new SampledColumns(rows).all().stream()
