@@ -104,7 +104,7 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
                 chat ? prompt.messages().stream().map(Message::toMap).toList() : prompt.text(), "chosen",
                 answer(chosen.rollout, replies), "rejected", answer(rejected.rollout, replies), "score_chosen",
                 chosen.reward(), "score_rejected", rejected.reward());
-        FurtherColumns.of(prompts.get(chosen.rollout.prompt())).forEach(row::putIfAbsent);
+        FurtherColumns.addTo(row, FurtherColumns.of(prompts.get(chosen.rollout.prompt())));
         return row;
     }
 

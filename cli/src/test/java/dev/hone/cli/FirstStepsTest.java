@@ -63,7 +63,7 @@ class FirstStepsTest {
                 + pair.formatted("2", "2", "") + pair.formatted("3", "3", " No, 3.")
                 + pair.formatted("4 ".repeat(600), "4 ".repeat(600), " No, 4."));
         String told = train("dpo", file, "--max_steps", "1", "--max_length", "1024").err();
-        assertThat(told).contains("dialogues as \\n\\nHuman: … \\n\\nAssistant: …", "1 bad rows were skipped",
+        assertThat(told).contains("dialogues as \\n\\nHuman: … \\n\\nAssistant: …", "1 rows were skipped",
                 "line 2: field rejected: the answer is empty", "1 samples do not fit max_length and are skipped");
         Cli shown = Cli.run("data", file.toString(), "--model", Cli.MODEL.toString(), "--chat_template", "chatml",
                 "--skip_long_rows");

@@ -106,6 +106,6 @@ final class ScoreRun {
                 dataset.size(), dataset.schema().describe(), tokens, total, perplexity)
                 + Results.remark(truncated, "rows were longer than " + window + " tokens and were truncated")
                 + Results.remark(unscored, "rows have no token to score")
-                + Results.remark(dataset.skipped().rows(), "bad rows were skipped");
+                + dataset.skipped().warning().map("; "::concat).orElse("");
     }
 }

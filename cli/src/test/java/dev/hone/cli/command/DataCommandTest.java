@@ -44,7 +44,7 @@ class DataCommandTest {
         assertThat(cli.err()).contains("rows.jsonl", "4", "question").doesNotContain("    at ");
         Cli skipped = data(file, "--chat_template", "chatml", "--skip_bad_rows");
         assertThat(skipped.code()).isZero();
-        assertThat(skipped.out()).contains("1 bad rows were skipped");
+        assertThat(skipped.out()).contains("1 rows were skipped");
     }
 
     @Test

@@ -73,7 +73,10 @@ public sealed interface Score {
         };
     }
 
-    /** Multiplies all numbers by a factor. */
+    /** The {@link #total}; NaN without a score. */
+    default double totalOrNaN() { return usable() ? total() : Double.NaN; }
+
+    /** Divides all numbers. */
     default Score dividedBy(double divisor) {
         return switch (this) {
             case Value(double value) -> of(value / divisor);

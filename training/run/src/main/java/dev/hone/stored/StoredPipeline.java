@@ -51,7 +51,10 @@ public final class StoredPipeline {
                 }
                 renameSettings(entry);
                 stages.stream().filter(stage -> stage.folder().endsWith(name))
-                        .forEach(stage -> addContents(entry, stage, digests));
+                        .forEach(stage -> {
+                    unsetLength(entry.withObjectProperty("settings"), stage);
+                    addContents(entry, stage, digests);
+                });
             };
             entries.forEachEntry(conversion);
             json.path("replaced").forEachEntry((name, last) -> conversion.accept(name, last.path("entry")));
@@ -65,6 +68,14 @@ public final class StoredPipeline {
                 (key, value) -> settings.put(key.equals("steps_per_generation") ? "num_mini_batches" : key,
                         UrlKeys.masked(value.asString()))));
         entry.set("settings", settings).withObjectProperty(CONTENTS);
+    }
+
+    /** A stage without a manifest has stored the former default of {@code max_length} like a setting of the user. */
+    private static void unsetLength(ObjectNode settings, Step stage) {
+        if (settings.path("max_length").asString("").equals("1024") && !stage.config().origins().containsKey("max_length")
+                && !StoredManifest.read(stage.folder()).hasSettings()) {
+            settings.remove("max_length");
+        }
     }
 
     /** @param digests of the finished stages; a result that rests on an unfinished one is outdated */

@@ -90,7 +90,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     /** Makes a backbone without a head, so that another head can read it. The caller then finishes the source. */
     public static Backbone make(HubConfig config, ParameterSource source, DType dtype, Device device) {
         Families.Family family = Families.of(config);
-        return Families.encoders().contains(config.modelType())
+        return Families.isEncoder(config)
                 ? new Encoder(config, family, source, dtype, device)
                 : new Decoder(config, family, source, dtype, device, false);
     }

@@ -251,9 +251,10 @@ public final class Families {
                 .map(count -> Math.min(count, ENDLESS)).orElse(ENDLESS);
     }
 
-    public static boolean isEncoder(Path folder) {
-        return known(folder).filter(config -> ENCODERS.containsKey(config.modelType())).isPresent();
-    }
+    public static boolean isEncoder(HubConfig config) { return ENCODERS.containsKey(config.modelType()); }
+
+    /** Whether a folder has an encoder of a known family. */
+    public static boolean hasEncoder(Path folder) { return known(folder).filter(Families::isEncoder).isPresent(); }
 
     private static Optional<HubConfig> known(Path folder) {
         return Optional.of(folder).filter(_ -> Files.isRegularFile(folder.resolve("config.json"))).map(HubConfig::read)

@@ -31,7 +31,7 @@ public final class MeanLayer {
 
     /** Whether the family is an encoder whose layers end with a norm. */
     public static boolean fits(HubConfig config) {
-        return Families.encoders().contains(config.modelType())
+        return Families.isEncoder(config)
                 && !Families.of(config).spec().apply(config).norm().first();
     }
 

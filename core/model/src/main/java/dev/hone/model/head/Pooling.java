@@ -22,7 +22,7 @@ public enum Pooling {
 
     /** The pooling of the family's model in transformers. */
     static Pooling usual(HubConfig config) {
-        if (!Families.encoders().contains(config.modelType())) { return LAST; }
+        if (!Families.isEncoder(config)) { return LAST; }
         return config.text("classifier_pooling").filter("mean"::equals).isPresent() ? MEAN : FIRST;
     }
 

@@ -92,7 +92,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
             return published(folder, config, marks, marks.isCrossEncoder() ? prompted : standard).withSaved(config);
         }
         if (!SentenceModules.areListed(config)) { return unknown().withSaved(config); }
-        ScorerInput embedded = isEncoder(config)
+        ScorerInput embedded = Families.isEncoder(config)
                 ? prompted
                 : prompted.with(FORMAT, Format.TEXT).with(END, Mark.TOKENIZER).with(SKIP, false);
         ScorerReading bare = new ScorerReading(embedded).withUnpooledPrefix(base, config);
@@ -140,8 +140,6 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         }
     }
 
-    private static boolean isEncoder(HubConfig config) { return Families.encoders().contains(config.modelType()); }
-
     private static ScorerReading published(Path folder, HubConfig config, ScorerFolder marks, ScorerInput given) {
         boolean template = marks.hasTemplate() || new ScorerFolder(folder).hasTemplate()
                 || config.flag("is_encoder_decoder", false);
@@ -153,11 +151,11 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
                     ? input.with("begin_token", Mark.TOKENIZER).with("system_prompts", false)
                     : input);
         }
-        boolean untyped = config.wholeNumber("type_vocab_size", 2) > 1 && isEncoder(config)
+        boolean untyped = config.wholeNumber("type_vocab_size", 2) > 1 && Families.isEncoder(config)
                 && !marks.writesTokenTypes();
         ScorerInput usual = given.with("token_types", !untyped);
         int labels = ScoreConfig.labels(config);
-        ScorerInput bare = isEncoder(config) ? usual : usual.with(END, Mark.TOKENIZER);
+        ScorerInput bare = Families.isEncoder(config) ? usual : usual.with(END, Mark.TOKENIZER);
         if (marks.isCrossEncoder()) {
             ScorerInput pair = bare.with(FORMAT, Format.PAIR);
             if (!template || marks.readsBareTexts()) { return new ScorerReading(pair); }
@@ -167,7 +165,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
                     .orElseGet(() -> guessed(usual, folder, FORMAT, "prompt and answer in its chat template", "pair"));
         }
         if (template) { return new ScorerReading(labels > 1 ? bare : usual); } // TRL ends the texts of reward models
-        if (isEncoder(config)) {
+        if (Families.isEncoder(config)) {
             return labels == 1 || ScoreConfig.names(config, labels).stream().anyMatch("entailment"::equalsIgnoreCase)
                     ? guessed(usual.with(FORMAT, Format.PAIR), folder, FORMAT, "prompt and answer as a pair", "text")
                     : guessed(usual, folder, FORMAT, "prompt and answer as one text", "pair");

@@ -64,7 +64,7 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
 
     /** Whether a model represents texts by vectors: an encoder, or a decoder that sentence-transformers pools. */
     public static boolean embeds(HubConfig config) {
-        return Families.encoders().contains(config.modelType()) || areListed(config);
+        return Families.isEncoder(config) || areListed(config);
     }
 
     static boolean areListed(HubConfig config) { return poolings(config).findAny().isPresent(); }
@@ -84,7 +84,7 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
      * @throws ModelException for a module that Hone lacks
      */
     static Optional<SentenceModules> of(HubConfig config) {
-        return read(config).filter(all -> config.has(KEY) || !Families.encoders().contains(config.modelType())
+        return read(config).filter(all -> config.has(KEY) || !Families.isEncoder(config)
                 || !all.pooling.equals(List.of(Mode.MEAN)) && !all.pooling.equals(List.of(Mode.CLS))
                 || all.steps.stream().anyMatch(Dense.class::isInstance) || !poolsPrefix(config));
     }

@@ -35,9 +35,7 @@ public final class OnnxExport {
     public record Written(long bytes, boolean classifies, String input) {}
 
     /** Whether a folder has an encoder with a score head. */
-    public static boolean accepts(Path folder) { return isEncoder(HubConfig.read(folder)) && scores(folder); }
-
-    private static boolean isEncoder(HubConfig config) { return Families.encoders().contains(config.modelType()); }
+    public static boolean accepts(Path folder) { return Families.isEncoder(HubConfig.read(folder)) && scores(folder); }
 
     private static boolean scores(Path folder) {
         return AdapterFolder.isAdapter(folder)
@@ -106,7 +104,7 @@ public final class OnnxExport {
         String formats = !scores(folder) && GgufArchitecture.exports(config.modelType())
                 ? "Export this model as GGUF, with --type f16, q8_0, q6_k, q5_k_m, q4_k_m or q4_k"
                 : "This model has only its folder of safetensors: run it with hone serve or hone-runtime";
-        return new ModelException(isEncoder(config)
+        return new ModelException(Families.isEncoder(config)
                 ? folder + " has an encoder without a head, expected a classifier or a reward model: train it with hone train"
                 : folder + " has the model_type " + config.modelType() + ", but ONNX is for encoders that classify or"
                         + " score (" + String.join(", ", new TreeSet<>(Families.encoders())) + "). " + formats);

@@ -21,6 +21,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Columns(Map<String, String> demonstrations, Map<String, String> parts, String system,
         Map<String, String> meanings, List<String> ignored) {
+    /** The column that lists those which new answers have inherited from their prompt. They do not judge these answers. */
+    public static final String INHERITED = "inherited_columns";
+
     /** Parts of labelled rows whose columns can be named. */
     public static final List<String> PARTS = List.of("prompt", "system", "tools", "history", "chosen", "rejected",
             "margin", "reference", "completion", "label", "answers", "scores", "ranks", "best", "score", "prefix",

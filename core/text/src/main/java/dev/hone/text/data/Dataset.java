@@ -28,7 +28,7 @@ public record Dataset(List<Sample> samples, Mapping mapping, Skipped skipped) {
 
         public Optional<String> warning() {
             return examples.stream().findFirst()
-                    .map(first -> String.format(Locale.ROOT, "%,d bad rows were skipped; the first: %s", rows, first));
+                    .map(first -> String.format(Locale.ROOT, "%,d rows were skipped; the first: %s", rows, first));
         }
     }
 

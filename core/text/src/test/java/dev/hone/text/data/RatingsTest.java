@@ -375,6 +375,8 @@ class RatingsTest {
                 "['q', 'r'];['a', 'b'];['c', 'd'];0;1;0",
                 "['s'];['a'];['c'];0;0;1");
         assertThat(pairs()).containsExactly("q: c/r/d > a/r/b");
+        write("prompt;response_a;response_b;winner_model_a;winner_model_b;winner_tie", "['q'];['a'];['c'];maybe;1;0");
+        assertThatThrownBy(this::pairs).hasMessageContainingAll("winner_model_a", "maybe");
     }
 
     @ParameterizedTest

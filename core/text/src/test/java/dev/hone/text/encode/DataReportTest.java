@@ -101,7 +101,7 @@ class DataReportTest {
                 options);
         assertThat(report.warnings()).hasSize(2)
                 .anyMatch(warning -> warning.contains("1 rows begin with two begin tokens"))
-                .anyMatch(warning -> warning.contains("1 bad rows were skipped") && warning.contains("line 3"));
+                .anyMatch(warning -> warning.contains("1 rows were skipped") && warning.contains("line 3"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.hone.eval.benchmark;
 
 import module java.base;
+import dev.hone.text.data.Dataset;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Passage;
@@ -105,9 +106,7 @@ final class BenchmarkFiles {
     }
 
     /** A warning about the skipped rows; empty if there are none. */
-    Optional<String> warning() {
-        return skipped.stream().findFirst().map(first -> skipped.size() + " rows were skipped; the first: " + first);
-    }
+    Optional<String> warning() { return new Dataset.Skipped(skipped.size(), skipped).warning(); }
 
     /** The subject in the name of a row's file, such as {@code college physics}. */
     static String subject(Row row) {

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.resume;
 
 import module java.base;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.plan.PipelineStage;
@@ -34,11 +33,6 @@ record StageChanges(PipelineStage stage, Entry entry) {
         Set<String> given = new HashSet<>(stage.config().origins().keySet());
         given.addAll(manifest.hasSettings() ? manifest.origins().keySet() : last.keySet());
         given.retainAll(keys);
-        // A stage without a manifest has also stored its defaults, and an unset max_length can be stored as the usual one.
-        if (!now.containsKey("max_length") && !manifest.hasSettings()) {
-            given.removeIf(
-                    key -> key.equals("max_length") && String.valueOf(DataSettings.USUAL_LENGTH).equals(last.get(key)));
-        }
         given.removeIf(key -> PipelineStage.same(now.getOrDefault(key, ""), last.getOrDefault(key, "")));
         return given;
     }

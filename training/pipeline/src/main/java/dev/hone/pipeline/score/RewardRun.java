@@ -352,8 +352,7 @@ public final class RewardRun {
     private String left(long rows, String remarks) {
         Dataset read = data.dataset();
         String columns = read.mapping().withUsed(RowGroups.COLUMN).columns();
-        return String.format(Locale.ROOT, "%,d rows (%s)", rows, columns) + remarks + Results.remark(
-                read.skipped().rows(),
-                "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));
+        return String.format(Locale.ROOT, "%,d rows (%s)", rows, columns) + remarks
+                + read.skipped().warning().map("; "::concat).orElse("");
     }
 }

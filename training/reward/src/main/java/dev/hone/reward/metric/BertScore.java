@@ -102,7 +102,7 @@ public final class BertScore implements BatchReward, AutoCloseable {
 
     private BertScore(Settings settings) {
         HubConfig config = HubConfig.read(settings.path());
-        if (!Families.encoders().contains(config.modelType())) {
+        if (!Families.isEncoder(config)) {
             throw new ModelException(
                     settings.path() + " is a " + config.modelType() + " model, expected a text encoder ("
                             + String.join(", ", Families.encoders()) + ") for BERTScore");

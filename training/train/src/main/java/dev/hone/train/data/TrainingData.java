@@ -159,7 +159,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         // An encoder reads every later text through the same window.
         boolean cuts = data.maxLength().isPresent() || labelled.skipLongRows()
                 || data.truncationMode() != Truncation.KEEP_START
-                || Families.isEncoder(model);
+                || Families.hasEncoder(model);
         EncodeOptions options = (demonstrations
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
                 : labelled.options(window, skips)).withCuts(cuts);

@@ -200,7 +200,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     /** Opens a model that scores completions. The adapter of a language model continues with a new head. */
     public RewardModel scorer(HeadOptions options, DType dtype, Device device) {
         former().filter(folder -> !AdapterFolder.scores(folder)
-                && Families.encoders().contains(HubConfig.read(weights()).modelType())).ifPresent(folder -> {
+                && Families.isEncoder(HubConfig.read(weights()))).ifPresent(folder -> {
                     throw new ModelException(folder + " is the adapter of an encoder and has no score head: expected a"
                             + " complete model, or the adapter of a reward model. Merge it with PEFT first, and give"
                             + " the result as the model");

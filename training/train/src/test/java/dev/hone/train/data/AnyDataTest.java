@@ -65,6 +65,6 @@ class AnyDataTest {
                 + "{'prompt': null, 'chosen': 'It is b', 'rejected': 'It is c'}";
         assertThatThrownBy(() -> read(rows, "", Map.of())).hasMessageContaining("line 6: field prompt: found null");
         assertThat(read(rows, "(size=3)", Map.of("skip_bad_rows", true))).hasSize(3);
-        assertThat(notes).anyMatch(note -> note.contains("1 bad rows were skipped"));
+        assertThat(notes).anyMatch(note -> note.contains("1 rows were skipped"));
     }
 }

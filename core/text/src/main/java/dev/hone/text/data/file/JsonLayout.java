@@ -159,11 +159,14 @@ final class JsonLayout {
         if (isNumber(one.name) && !one.key.isEmpty() || alike && ColumnNames.isUsual(one.key) && usual.isEmpty()) {
             return JsonRows.in(text, List.of(), List.of());
         }
-        return isNumber(one.key) && (alike || fields.size() == 1)
+        boolean columnar = isNumber(one.key) && (alike || fields.size() == 1)
                 || alike && usual.isPresent() && !ColumnNames.isUsual(one.key)
-                || fields.stream().allMatch(field -> field.mayBeColumn() && field.size == one.size)
-                        ? JsonRows.ofColumns(text, names)
-                        : JsonRows.consecutive(text);
+                || fields.stream().allMatch(field -> field.mayBeColumn() && field.size == one.size);
+        if (columnar && fields.size() == MOST_FIELDS) {
+            throw new DataException(fields.getLast().origin + ": found " + MOST_FIELDS + " or more columns, expected"
+                    + " fewer; write each row as an object on its own line");
+        }
+        return columnar ? JsonRows.ofColumns(text, names) : JsonRows.consecutive(text);
     }
 
     private static boolean isNumber(String name) { return name.matches("-?\\d+"); }

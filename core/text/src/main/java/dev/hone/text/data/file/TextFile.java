@@ -118,7 +118,7 @@ record TextFile(Path file, String compression, Optional<Charset> encoding) {
         }
     }
 
-    /** A decoder does not say where it has failed. So a second one marks the place with a code that is no character. */
+    /** A decoder does not report the place of its failure. So a second one marks the place with a code that is no character. */
     private DataException undecodable(CharacterCodingException cause) {
         try (BufferedReader in = new BufferedReader(
                 new Text(decoded(decoder -> decoder.replaceWith("\uFFFF").onMalformedInput(CodingErrorAction.REPLACE)

@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.text.data.rating.BinaryLabel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,6 +17,7 @@ public final class ToolExports {
             .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
     /** Open WebUI writes a model's reasoning into the text of its reply. */
     private static final Pattern REASONING = Pattern.compile("(?s)^\\s*<details type=\"reasoning\".*?</details>\\s*");
+    private static final Pattern TEXTS = Pattern.compile("\\s*\\[\\s*[\"']");
     private static final List<String> WINNERS = List.of("winner_model_a", "winner_model_b", "winner_tie");
 
     private ToolExports() {}
@@ -35,7 +37,11 @@ public final class ToolExports {
             return labelStudio(row);
         }
         if (fields.propertyNames().stream().anyMatch(name -> name.endsWith(RESPONSES))) { return argilla(row); }
-        if (fields.valueStream().noneMatch(cell -> JsonText.unpacked(cell).isArray())) { return List.of(row); }
+        // Most rows have no list of texts, and their cells need not be parsed here.
+        if (fields.valueStream().noneMatch(cell -> cell.path(0).isString()
+                || cell.isString() && TEXTS.matcher(cell.stringValue()).lookingAt())) {
+            return List.of(row);
+        }
         List<String> texts = arenaColumns(fields);
         boolean arena = texts.size() == LIKE_ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
                 && texts.stream().allMatch(name -> unpacked(row, name).path(0).isValueNode());
@@ -88,13 +94,12 @@ public final class ToolExports {
         Map<String, ObjectNode> byUser = new LinkedHashMap<>();
         for (String question : questions) {
             JsonNode responses = unpacked(row, question + RESPONSES);
+            JsonNode status = unpacked(row, question + RESPONSES + ".status");
+            JsonNode users = unpacked(row, question + RESPONSES + ".users");
             for (int i = 0; i < responses.size(); i++) {
-                if (!unpacked(row, question + RESPONSES + ".status").path(i).asString("submitted")
-                        .equals("submitted")) {
-                    continue;
-                }
-                byUser.computeIfAbsent(unpacked(row, question + RESPONSES + ".users").path(i).asString("" + i),
-                        _ -> unanswered.deepCopy()).set(besides(texts, question), winner(responses.path(i)));
+                if (!status.path(i).asString("submitted").equals("submitted")) { continue; }
+                byUser.computeIfAbsent(users.path(i).asString("" + i), _ -> unanswered.deepCopy())
+                        .set(besides(texts, question), winner(responses.path(i)));
             }
         }
         return (byUser.isEmpty() ? List.of(unanswered) : byUser.values()).stream()
@@ -129,8 +134,9 @@ public final class ToolExports {
         List<String> winners = fields.propertyNames().stream().filter(name -> WINNERS.contains(RatingCell.words(name)))
                 .toList();
         if (winners.size() == WINNERS.size()) {
-            List<String> marked = winners.stream()
-                    .filter(name -> fields.path(name).asString("").matches("(?i)1(\\.0)?|true")).toList();
+            List<String> marked = winners.stream().filter(name -> BinaryLabel.of(fields.path(name))
+                    .orElseThrow(() -> row.unexpected(name, fields.path(name), "true or false")) == BinaryLabel.GOOD)
+                    .toList();
             if (marked.size() != 1) {
                 throw row.bad(String.join(", ", winners), "found " + marked.size() + " winners, expected one");
             }

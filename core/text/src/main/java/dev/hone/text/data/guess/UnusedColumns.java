@@ -1,6 +1,8 @@
 package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.Columns;
+import java.util.stream.Collectors;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Part;
 import dev.hone.text.data.ReadMode;
@@ -53,9 +55,11 @@ final class UnusedColumns {
 
     /** @throws DataException with the flags that map or ignore the column */
     void check(Row row, Schema schema) {
-        // In rows that Hone has labelled, the further columns come from the prompt and do not judge the new answers.
-        if (!mode.trains() || schema.shape() == Shape.PROMPT || row.fields().has("labelled_by")) { return; }
+        if (!mode.trains() || schema.shape() == Shape.PROMPT) { return; }
+        Set<String> inherited = JsonText.unpacked(row.fields().path(Columns.INHERITED)).valueStream()
+                .map(name -> name.asString("")).collect(Collectors.toSet());
         row.fields().forEachEntry((column, cell) -> {
+            if (inherited.contains(column)) { return; }
             boolean turns = schema.column("messages").filter(column::equals).isPresent();
             if (!turns && (schema.fields().containsValue(column) || schema.prompt().contains(column))) { return; }
             if (!turns) { check(row, schema, column, cell); }

@@ -1,8 +1,11 @@
 package dev.hone.text.data.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +21,14 @@ class JsonRowsTest {
         for (String name : List.of("a.json", "a.jsonl", "a.txt", "a.csv")) {
             assertThat(TestRows.read(folder, name, content)).as(name + ": " + content).containsExactly(TREE, SUM);
         }
+    }
+
+    @Test
+    void tooManyColumnsAreRefused() {
+        String columns = IntStream.range(0, 1200).mapToObj(i -> "\"c" + i + "\": {\"0\": 1, \"1\": 2}")
+                .collect(Collectors.joining(",\n", "{\n", "}"));
+        assertThatThrownBy(() -> DataFiles.open(Files.writeString(folder.resolve("wide.json"), columns), false))
+                .hasMessageContaining("1000 or more columns");
     }
 
     @Test

@@ -89,7 +89,7 @@ public record AnswerSet(List<Message> prompt, List<Answer> answers, Map<String, 
         row.put("prompt", Item.turns(prompt));
         row.put("chosen", List.of(answers.get(chosen).reply().toMap()));
         row.put("rejected", List.of(answers.get(rejected).reply().toMap()));
-        columns.forEach(row::putIfAbsent);
+        FurtherColumns.addTo(row, columns);
         return row;
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
+import java.util.List;
 import dev.hone.text.RowTexts;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Passage;
@@ -12,7 +13,7 @@ import dev.hone.text.template.TemplateVariables;
 public final class FurtherColumns {
     /** {@code hone generate} and {@code hone label} describe an answer with these columns. */
     private static final Set<String> OF_ANSWER = Set.of("row", "sample", "stop", "token_count", "token_ids", "logprobs",
-            "policy_logprobs", "completion", "responses", "score", "scores", "labelled_by");
+            "policy_logprobs", "completion", "responses", "score", "scores", "labelled_by", Columns.INHERITED);
 
     private FurtherColumns() {}
 
@@ -25,6 +26,14 @@ public final class FurtherColumns {
         });
         columns.putAll(of(sample.prompt()));
         return columns;
+    }
+
+    /** Adds the columns to a row with new answers, and lists them, so that a training does not take them as judgements. */
+    public static void addTo(Map<String, Object> row, Map<String, Object> columns) {
+        List<String> added = columns.keySet().stream().filter(name -> !row.containsKey(name))
+                .filter(name -> !name.equals("tools") && !name.equals(TemplateVariables.NAME)).toList();
+        columns.forEach(row::putIfAbsent);
+        if (!added.isEmpty()) { row.put(Columns.INHERITED, added); }
     }
 
     /** The tools and the template variables of a prompt. */

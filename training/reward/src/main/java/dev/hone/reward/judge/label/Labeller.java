@@ -117,7 +117,7 @@ public final class Labeller {
                 left.merge(TIE, 1, Integer::sum);
             } else {
                 rows++;
-                labelled.putAll(FurtherColumns.of(row.asked()));
+                FurtherColumns.addTo(labelled, FurtherColumns.of(row.asked()));
                 labelled.put("labelled_by", judge().map(judge -> judge.settings().label()).orElse(reward.name()));
                 out.accept(labelled);
             }

@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.label;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.reward.judge.label.AnswerSet.Answer;
@@ -102,14 +103,20 @@ class RatingFolderTest {
         Sample row = read(("{'prompt': 'q', 'level': 3, " + columns + "}").replace('\'', '"'), DataKind.PROMPTS);
         RatingFolder ratings = new RatingFolder(folder);
         ratings.ask(List.of(AnswerSet.of(row, set("", "a", "b").answers())));
-        Map<String, Object> labelled = ratings.asked().getFirst().pair(0, 1);
-        labelled.put("labelled_by", "people");
-        String line = RowImages.line(labelled);
+        String line = RowImages.line(ratings.asked().getFirst().pair(0, 1));
         Sample pair = read(line, DataKind.PREFERENCES);
 
         assertThat(line).contains("\"level\":3");
         assertThat(pair.prompt()).isEqualTo(row.prompt());
         assertThat(pair.answers()).extracting(Passage::text).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'labelled_by': 'people'", "'level': 3, 'inherited_columns': ['level']"})
+    void aColumnThatWasAddedToARatedPairStopsATraining(String columns) {
+        String line = "{'prompt': 'q', 'chosen': 'a', 'rejected': 'b', 'status': 'rejected', " + columns + "}";
+        assertThatThrownBy(() -> read(line.replace('\'', '"'), DataKind.PREFERENCES))
+                .hasMessageContaining("--columns status=status");
     }
 
     private Sample read(String line, DataKind kind) throws IOException {
