@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.train.verdict.BlindRating;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Internal;
@@ -309,11 +310,15 @@ public final class Evaluation {
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
             Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared),
                     questions);
-            Findings found = EvaluationVerdict.of(scored, questions, judgeScore, task,
+            Findings checked = EvaluationVerdict.of(scored, questions, judgeScore, task,
                     Witness.knows(chosen.stream().filter(each -> each.weight() != 0).toList(), model.model()),
                     isFirstMetricLower());
-            Verdict verdict = found.written(comparison.before().filter(_ -> found.awaitsRating())
-                    .map(other -> Witness.rating(model.model().toString(), other, data.data(), comparison.out(), data))
+            Optional<BlindRating> rating = comparison.before()
+                    .map(other -> new BlindRating(comparison.out(), model.model(), other));
+            Findings found = rating.map(each -> each.settle(checked)).orElse(checked);
+            Verdict verdict = found.written(rating.filter(_ -> found.awaitsRating())
+                    .map(each -> each.ask(questions.stream().map(question -> question.prompt().prompt().messages()),
+                            data.chatTemplate(), ""))
                     .orElse(Advice.NONE));
             Result result = before.isPresent() || earlier.isPresent() ? scored.with(found, verdict) : scored;
             warn(result.findings(), notes);

@@ -71,7 +71,7 @@ final class EvaluationVerdict {
     }
 
     private static double[] values(List<Answer> answers, Function<Answer, Score> score) {
-        return answers.stream().map(score).mapToDouble(each -> each.usable() ? each.total() : Double.NaN).toArray();
+        return answers.stream().map(score).mapToDouble(Score::totalOrNaN).toArray();
     }
 
     /** @param by the name of the deciding score */

@@ -6,145 +6,38 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.TrainingRecord;
-import dev.hone.objective.registry.Objectives;
-import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
-import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
-import dev.hone.testkit.Golden;
-import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
-import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.Methods;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs whose true result is known. They start from a tiny model that has learned 16 facts and short sentences. */
+/** Runs whose true result is known. */
 @Tag("slow")
-class PlantedRunsTest {
-    private static final List<String> WORDS = List
-            .of("red blue green black cat dog bird fish sun moon rain snow tea milk rice salt".split(" "));
-    private static final String ONLINE = "--max_completion_length 24 --num_generations 4 --kl_samples 0 ";
-
-    @TempDir
-    static Path folder;
-    private static Path base;
-    private static Path facts;
-    private static int files;
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
-
-    @BeforeAll
-    static void trainTheBase() throws IOException {
-        base = Golden.path("runs", "init");
-        facts = write(0, 16, PlantedRunsTest::fact);
-        base = new PlantedRunsTest().run("sft", i -> i % 2 == 0 ? fact(i / 2) : row("Say " + i + ":", words(i)),
-                "--learning_rate 1e-2 --max_steps 200 --samples 0").model();
-    }
-
-    private static Map<String, Object> row(String prompt, String completion) {
-        return Map.of("prompt", prompt, "completion", completion);
-    }
-
-    private static Map<String, Object> fact(int i) {
-        return row("After " + WORDS.get(i % 16), " " + WORDS.get((i + 5) % 16));
-    }
-
-    private static String words(int seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        return random.ints(1 + random.nextInt(3), 0, 16).mapToObj(i -> " " + WORDS.get(i))
-                .collect(Collectors.joining());
-    }
-
-    private static boolean coin(int i) { return new SplittableRandom(~i).nextBoolean(); }
-
-    private static Map<String, Object> label(int i, boolean shuffled) {
-        return row("Item " + i + (i % 2 == 0 ? " cat" : " sun"), (shuffled ? coin(i) : i % 2 == 0) ? " yes" : " no");
-    }
-
-    private static Map<String, Object> pair(int i, boolean shuffled) {
-        boolean swapped = shuffled && coin(i);
-        return Map.of("prompt", "Say " + i + ":", swapped ? "rejected" : "chosen", words(i) + " " + WORDS.get(i % 4),
-                swapped ? "chosen" : "rejected", words(i) + " " + WORDS.get(4 + i % 11));
-    }
-
-    private static Map<String, Object> prompt(int i) { return Map.of("prompt", "Say " + i + ":"); }
-
-    private static Path write(int from, int to, IntFunction<Map<String, Object>> rows) throws IOException {
-        return Files.write(folder.resolve("rows" + files++ + ".jsonl"),
-                IntStream.range(from, to).mapToObj(rows).map(JsonText.MAPPER::writeValueAsString).toList());
-    }
-
-    /** Trains on 256 rows and holds out 64. A later flag replaces an earlier one. */
-    private RunSummary run(String method, IntFunction<Map<String, Object>> rows, String flags,
-            RewardFunction... rewards) throws IOException {
-        return run(settings(method, rows, flags), Collective.ALONE, rewards);
-    }
-
-    private static JobSettings settings(String method, IntFunction<Map<String, Object>> rows, String flags)
-            throws IOException {
-        String[] words = ("--model " + base + " --data " + write(164, 420, rows) + " --eval_data "
-                + write(100, 164, rows) + " --out "
-                + folder.resolve("run" + files) + " --chat_template none --dtype fp32 --tensorboard false"
-                + " --eval_strategy no --per_device_train_batch_size 16 " + flags).split(" +", -1);
-        Map<String, String> given = new LinkedHashMap<>();
-        for (int i = 0; i + 1 < words.length; i += 2) { given.put(words[i], words[i] + "=" + words[i + 1]); }
-        Objectives.Entry entry = Objectives.commands().stream().filter(each -> each.name().equals(method)).findFirst()
-                .orElseThrow();
-        return JobSettings.of(Methods.reader(entry).parse(List.copyOf(given.values())), Methods.settings(entry));
-    }
-
-    private RunSummary run(JobSettings settings, Collective ranks, RewardFunction... rewards) {
-        return Recipes.job(settings,
-                new TrainingJob.RunContext(List.of(), new PrintStream(log, true, StandardCharsets.UTF_8), () -> false,
-                        ranks),
-                Stream.of(rewards).map(each -> NamedReward.of("planted", each)).toList(), List.of()).run();
-    }
-
-    private static void expect(RunSummary run, Outcome outcome, String... findings) {
-        assertThat(run.verdict().verdict()).as("%s", run.verdict().lines()).isEqualTo(outcome);
-        assertThat(run.verdict().findings()).as("%s", run.verdict().lines()).containsExactlyInAnyOrder(findings);
-        assertThat(RunVerdict.read(AtomicFiles.folderOf(run.report()))).contains(run.verdict());
-        assertThat(run.model()).isNotEmptyDirectory();
-    }
-
-    /** Noise changes some answers, and their number decides whether the interval is within the margin. */
-    private static void expectNoChange(RunSummary run, String... findings) {
-        expect(run, run.verdict().verdict() == Outcome.SAME ? Outcome.SAME : Outcome.UNCHECKED, findings);
-    }
-
+class PlantedRunsTest extends PlantedRuns {
     @Test
     void labelsAreLearnedBesideTheirAlternatives() throws IOException {
         RunSummary run = run("sft", i -> label(i, false),
@@ -499,88 +392,6 @@ class PlantedRunsTest {
         assertThat(run("dpo", edited, flags + " --imitation_share auto").model().resolve("model.safetensors"))
                 .hasSameBinaryContentAs(run("dpo", edited, flags).model().resolve("model.safetensors"));
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("no imitation");
-    }
-
-    private static Score length(RewardInput input) { return Score.of(input.completion().length()); }
-
-    @Test
-    void aRewardForLengthAlone() throws IOException {
-        expect(run("grpo", PlantedRunsTest::prompt, ONLINE + "--learning_rate 1e-3 --max_steps 12",
-                PlantedRunsTest::length), Outcome.MIXED, "gaming");
-    }
-
-    @Test
-    void aTrueRewardAndASecondJudge() throws IOException {
-        Path out = folder.resolve("judged");
-        String flags = ONLINE + "--learning_rate 2e-3 --max_steps 20 --resume true --out " + out;
-        RewardFunction colour = input -> Score.of(input.completion().matches(" (red|blue|green|black).*"));
-        expect(run("grpo", PlantedRunsTest::prompt, flags, colour), Outcome.BETTER);
-        assertThat(out.resolve(RunFolder.HEALTHY)).doesNotExist();
-        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge regex(pattern=red|blue|green|black):-1",
-                colour), Outcome.MIXED, "gaming");
-        RunSummary failed = run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge exact_match", colour);
-        expect(failed, Outcome.UNCHECKED);
-        assertThat(failed.verdict().headline()).contains("verdict_judge failed");
-    }
-
-    @Test
-    void aRewardModelAndItsTwinCannotConfirmTheirPolicy() throws IOException {
-        IntFunction<Map<String, Object>> pairs = i -> Map.of("prompt", "Item " + i, "chosen",
-                " " + WORDS.get(i % 4) + words(i), "rejected", " " + WORDS.get(4 + i % 11) + words(i));
-        String quick = "--learning_rate 3e-3 --max_steps 30 --verdict false --seed ";
-        Path scorer = run("reward", pairs, quick + 1).model();
-        Path twin = run("reward", pairs, quick + 2).model();
-        Path out = folder.resolve("own-reward");
-        String flags = ONLINE + "--learning_rate 1e-3 --max_steps 15 --outlier_penalty 4 --resume true --out " + out
-                + " --reward_model " + scorer;
-
-        RunSummary run = run("grpo", PlantedRunsTest::prompt, flags);
-        expect(run, Outcome.UNCHECKED);
-        assertThat(run.verdict().headline()).contains("mean reward rose", "only a learned reward");
-        assertThat(run.verdict().advice()).contains("hone annotate --model " + run.model(),
-                "--data " + out.resolve("prompts-to-rate.jsonl"));
-        assertThat(Files.readAllLines(out.resolve("prompts-to-rate.jsonl"))).hasSize(30);
-        RunHistory history = RunHistory.read(out.resolve("metrics.jsonl"));
-        assertThat(history.curve("reward").ys()).containsExactly(history.curve("rewards/model/mean").ys(),
-                within(1e-4));
-        assertThat(Arrays.stream(history.curve("penalised_reward").ys()).sum())
-                .isLessThan(Arrays.stream(history.curve("reward").ys()).sum());
-
-        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge model(path=" + twin + ")"),
-                Outcome.UNCHECKED);
-        expect(run("grpo", PlantedRunsTest::prompt,
-                flags + " --verdict_judge regex(pattern=^.red|^.blue|^.green|^.black)"), Outcome.BETTER);
-        for (Path judge : List.of(scorer, twin)) {
-            assertThat(Evaluate
-                    .model(run.model().toString(), write(500, 900, PlantedRunsTest::prompt).toString(),
-                            folder.resolve("evaluated" + files).toString())
-                    .with("before", base.toString()).with("reward_model", judge.toString()).with("temperature", 1)
-                    .with("dtype", "fp32")
-                    .with("max_completion_length", 24).run(_ -> {}).headline()).startsWith("Unchecked")
-                    .contains("only a learned reward");
-        }
-    }
-
-    @Test
-    void bothModelsAndTheChecksOfAnEvaluationGetTheSavedSystemPrompt() throws IOException {
-        String idle = "--learning_rate 1e-12 --max_steps 1 --verdict false --chat_template chatml";
-        Path plain = run("sft", PlantedRunsTest::fact, idle).model();
-        Path instructed = run("sft", PlantedRunsTest::fact, idle + " --system_prompt Briefly").model();
-
-        Evaluation.Result result = Evaluate
-                .model(instructed.toString(), facts.toString(), folder.resolve("instructed").toString())
-                .with("before", plain.toString()).with("max_completion_length", 4).with("dtype", "fp32")
-                .check("seen", input -> Score.of(input.messages().getFirst().content().equals("Briefly"))).run(_ -> {});
-
-        assertThat(result.score("seen").value()).isEqualTo(1);
-        assertThat(result.others()).map(Optional::orElseThrow).isEqualTo(result.answers());
-    }
-
-    @Test
-    void aCostLimitThatCannotBeMet() throws IOException {
-        expect(run("ppo-lag", PlantedRunsTest::prompt,
-                "--max_completion_length 8 --max_steps 2 --cost regex(pattern=e) --threshold -1",
-                PlantedRunsTest::length), Outcome.SAME, "cost");
     }
 
     @Test

@@ -23,21 +23,22 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
     /** The share of ties from which the summary gives advice. */
     private static final double NEARLY_ALL = 0.9;
 
-    public record Match(String model, String before, WinCount count) {
+    /** @param early whether ratings are missing, so that people may have stopped because of the count */
+    public record Match(String model, String before, WinCount count, boolean early) {
         private Outcome outcome() {
-            return Difference.of(count, false).map(wins -> Findings.of(wins.decides(CheckName.TASK, "")).outcome())
+            return Difference.of(count, early).map(wins -> Findings.of(wins.decides(CheckName.TASK, "")).outcome())
                     .orElse(Outcome.UNCHECKED);
         }
 
-        public String headline() { return outcome() + ": " + model + " against " + before + " has " + count; }
+        public String headline() { return outcome() + ": " + model + " against " + before + " has " + count.describe(early); }
 
         private Map<String, Object> json() {
             Map<String, Object> json = new TreeMap<>(Map.of("model", model, "before", before, "verdict",
                     outcome().toString(), "wins", count.wins(), "ties", count.ties(), "losses", count.losses()));
             json.put("headline", headline());
             if (count.prompts() > 0) {
-                json.putAll(Map.of("rate", count.rate(), "rate_low", count.interval().low(), "rate_high",
-                        count.interval().high()));
+                json.putAll(Map.of("rate", count.rate(), "rate_low", count.interval(early).low(), "rate_high",
+                        count.interval(early).high()));
             }
             return json;
         }
@@ -49,11 +50,12 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
                 .map(AnswerSet.Answer::model).distinct().toList();
         // A pipeline lists its models in the order of their training.
         List<String> latest = models.indexOf(INPUT) == 0 ? models.reversed() : models;
+        Optional<String> missing = folder.missing();
         List<Match> matches = latest.stream().flatMap(model -> latest.stream().skip(latest.indexOf(model) + 1L)
-                .map(other -> new Match(model, other, WinCount.of(rankings, model, other)))).toList();
+                .map(other -> new Match(model, other, WinCount.of(rankings, model, other), missing.isPresent()))).toList();
         return new RatingSummary(matches,
                 rankings.stream().collect(Collectors.groupingBy(Ranking::state, Collectors.counting())),
-                folder.missing());
+                missing);
     }
 
     private long count(Ranking.State state) { return prompts.getOrDefault(state, 0L); }
@@ -75,7 +77,7 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
         if (matches.isEmpty()) { return notes; }
         if (missing.isPresent()) {
             notes.add("The count is provisional, because " + missing.get()
-                    + ". Equal answers count in proportion, and the 95 % interval holds only with all ratings.");
+                    + ". Equal answers count in proportion.");
         } else if (matches.stream().map(Match::count)
                 .allMatch(each -> each.ties() > 0 && each.ties() >= NEARLY_ALL * each.prompts())) {
             notes.add("Nearly all prompts tie, because " + (equal >= Math.max(bad, ranked)

@@ -1,7 +1,6 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;
@@ -79,12 +78,6 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return slower();
         }
         if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
-        if (result.awaitsRating()) {
-            return Witness.rating(settings.run().out().resolve("model").toString(),
-                    settings.formerAdapter().orElse(settings.model().model()),
-                    List.of(new RunFolder(settings.run().out()).promptsToRate().toString()), settings.run().out(),
-                    settings.data());
-        }
         if (isStalled()) { return stronger(); }
         if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
         return Advice

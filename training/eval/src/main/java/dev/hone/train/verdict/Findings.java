@@ -54,6 +54,10 @@ public record Findings(CheckResult task, List<CheckResult> others, RowKind rows)
                 : check).toList(), rows);
     }
 
+    Findings without(Effect effect) {
+        return new Findings(task, others.stream().filter(check -> check.effect() != effect).toList(), rows);
+    }
+
     Stream<CheckResult> checks() { return Stream.concat(Stream.of(task), others.stream()); }
 
     boolean failed(CheckName name) { return checks().anyMatch(check -> check.failed() && check.is(name)); }

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.text.Message;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.data.ExpectedAnswer;
@@ -42,6 +43,8 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
             return new Reply(row, prompt, asked.expected(), input.stop() == StopReason.LENGTH, input,
                     asked.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(asked.expected()), asked.origin());
         }
+
+        List<Message> turns() { return input.messages().isEmpty() ? List.of(Message.user(prompt)) : input.messages(); }
 
         public String text() { return input.completion().strip(); }
 

@@ -189,7 +189,7 @@ final class RewardProbe implements TaskProbe {
     }
 
     private static double[] totals(RewardScores scores) {
-        return scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN).toArray();
+        return scores.totals().stream().mapToDouble(Score::totalOrNaN).toArray();
     }
 
     private Optional<String> commonestExpected() {

@@ -1,7 +1,6 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.hub.Hub;
@@ -21,8 +20,6 @@ import dev.hone.rollout.ModelText;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
-import dev.hone.text.Message;
-import dev.hone.text.data.RowImages;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.UnavailableException;
@@ -465,7 +462,8 @@ public final class RunCheck {
     private Verdict verdict(Evidence evidence, Optional<Replacement> replacement, RunHistory history,
             Supplier<Map<String, Object>> chosen) {
         Findings own = VerdictRules.ofRun(evidence, settings);
-        Findings result = replacement.map(each -> each.applyTo(own)).orElse(own);
+        BlindRating rating = new BlindRating(settings.run().out(), settings.run().out().resolve("model"), initial());
+        Findings result = rating.settle(replacement.map(each -> each.applyTo(own)).orElse(own));
         WorseAnswers ofInitial = Regressions.of(evidence.before(), evidence.after());
         worse = replacement.map(each -> each.shown(own))
                 .map(rows -> new WorseAnswers(Regressions.ofReplaced(rows.before(), rows.after()), ofInitial.general()))
@@ -475,20 +473,13 @@ public final class RunCheck {
                     .filter(check -> known.contains(check) || VerdictRules.isBeyondComparison(check.written(), false))
                     .map(CheckResult::written).toList(), Advice.NONE);
         }
-        if (result.awaitsRating()) { writePromptsToRate(evidence.after()); }
-        Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
+        Advice advice = result.awaitsRating()
+                ? rating.ask(evidence.after().replies().stream().map(Measurement.Reply::turns),
+                        settings.data().chatTemplate(), " with --resume true")
+                : new AdviceRules(result, evidence, settings, history, chosen).advice();
         return result.written(advice).with(
                 answers(replacement.map(Replacement::replaced).orElse(evidence.before()), evidence.after()),
                 Optional.empty());
-    }
-
-    private void writePromptsToRate(Measurement measured) {
-        String rows = measured.replies().stream()
-                .map(reply -> RowImages.line(Map.of("prompt", reply.input().messages().isEmpty()
-                        ? reply.prompt()
-                        : reply.input().messages().stream().map(Message::toMap).toList())) + "\n")
-                .distinct().limit(Witness.RATED_PROMPTS).collect(Collectors.joining());
-        AtomicFiles.replace(new RunFolder(settings.run().out()).promptsToRate(), rows.getBytes(StandardCharsets.UTF_8));
     }
 
     private List<RunVerdict.Answer> answers(Measurement before, Measurement after) {

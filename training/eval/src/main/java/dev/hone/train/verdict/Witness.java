@@ -1,11 +1,11 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.reward.Score;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.TryParse;
-import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -15,19 +15,15 @@ import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.online.collect.Scorers;
 import dev.hone.train.plan.RewardPlan;
-import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.verdict.CheckResult.Effect;
 
 /** Evidence that a training has not optimised. A learned reward cannot confirm its own policy. */
 public final class Witness {
-    /** The prompts of a blind rating that takes a few minutes. */
-    public static final int RATED_PROMPTS = 30;
     public static final String UNCONFIRMED = "only a learned reward, which is not independent of the training, shows a gain";
     /** The share of common prompts from which two models have learned the same rows. */
     private static final double SAME_ROWS = 0.5;
@@ -115,7 +111,7 @@ public final class Witness {
     private static double[] totals(RewardScores scores, int side) {
         double[] totals = IntStream.range(0, scores.totals().size() / 2)
                 .mapToObj(pair -> scores.totals().get(2 * pair + side))
-                .mapToDouble(score -> score.usable() ? score.total() : Double.NaN).toArray();
+                .mapToDouble(Score::totalOrNaN).toArray();
         if (2 * Arrays.stream(totals).filter(Double::isFinite).count() < totals.length) {
             throw new NoVerdictException(scores.firstReasons());
         }
@@ -131,14 +127,5 @@ public final class Witness {
         return checks.filter(check -> check.status() == Status.PASSED && check.change()
                 .filter(change -> change.metric().equals(Metric.JUDGE.key()) && change.low() > 0).isPresent())
                 .map(CheckResult::of).findFirst().or(closeness::gain);
-    }
-
-    /** The advice to let people compare two models. */
-    public static Advice rating(String model, Path before, List<String> prompts, Path out, DataSettings data) {
-        return Advice.of("Settle it by rating the answers blindly for a few minutes: hone annotate --model "
-                + Hub.withNames(model)
-                + " --before " + Hub.withNames(before.toString()) + " --data " + String.join(",", prompts) + " --out "
-                + out.resolve("rating")
-                + (data.chatTemplate().matches("[\\w./-]+") ? " --chat_template " + data.chatTemplate() : ""));
     }
 }

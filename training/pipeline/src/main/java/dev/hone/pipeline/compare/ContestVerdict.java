@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.train.verdict.BlindRating;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.compare.Contest.Match;
 import dev.hone.pipeline.rater.Rater;
@@ -183,7 +184,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         if (found.outcome() == Outcome.UNCHECKED && won().isPresent() && subject().knowsJudge()) {
             return Advice.of("To settle it by a blind rating of a few minutes, repeat the command with")
                     .with("resume", true)
-                    .with(stage + ".rater", Rater.PEOPLE).with(stage + ".comparisons", Witness.RATED_PROMPTS);
+                    .with(stage + ".rater", Rater.PEOPLE).with(stage + ".comparisons", BlindRating.PROMPTS);
         }
         boolean tied = count().ties() == count().prompts() && count().prompts() >= CheckBudget.LEAST_ROWS;
         return found.outcome() == Outcome.UNCHECKED && !tied

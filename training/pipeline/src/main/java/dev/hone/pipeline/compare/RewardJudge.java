@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+import dev.hone.reward.Score;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;
@@ -95,7 +96,7 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                 Stage.notices(context)
                         .notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));
             }
-            Iterator<Double> totals = scores.totals().stream().map(each -> each.usable() ? each.total() : Double.NaN)
+            Iterator<Double> totals = scores.totals().stream().map(Score::totalOrNaN)
                     .iterator();
             Map<RewardInput, Double> byAnswer = new HashMap<>();
             groups.forEach(group -> group.answers().forEach(answer -> byAnswer.put(answer, totals.next())));

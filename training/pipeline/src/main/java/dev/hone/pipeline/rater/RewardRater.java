@@ -150,7 +150,7 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 .mapToDouble(Double::doubleValue).summaryStatistics();
         double noise = NOISE * (range.getMax() - range.getMin());
         Supplier<List<Double>> fresh = () -> rewards.score(answers(rated)).totals().stream()
-                .map(each -> each.usable() ? each.total() : Double.NaN).toList();
+                .map(Score::totalOrNaN).toList();
         BiPredicate<List<Double>, List<Double>> differ = (one, other) -> IntStream.range(0, one.size())
                 .anyMatch(i -> Math.abs(one.get(i) - other.get(i)) > noise);
         List<Double> now = fresh.get();

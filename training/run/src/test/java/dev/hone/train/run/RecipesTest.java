@@ -18,7 +18,6 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.train.loop.RecipeRuns;
-import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -100,7 +100,7 @@ public record SpoiledWins(List<Rate> rates) {
             if (!(reward.function() instanceof ModelReward model) || reward.weight() == 0) { continue; }
             of(answers, most, Deadline.NONE, versions -> model
                     .scoreAll(versions.stream().map(each -> answered(drawn.get(each.row()), each.text())).toList())
-                    .stream().mapToDouble(score -> score.usable() ? reward.weight() * score.total() : Double.NaN)
+                    .stream().mapToDouble(score -> reward.weight() * score.totalOrNaN())
                     .toArray()).warning("the reward '" + reward.name() + "', tested on " + source + ",")
                     .ifPresent(warnings::add);
         }
