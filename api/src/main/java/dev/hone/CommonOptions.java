@@ -89,7 +89,8 @@ public final class CommonOptions {
         default B chatTemplateKwargs(Map<String, ?> value) {
             return with("chat_template_kwargs", new LinkedHashMap<>(value));
         }
-        /** System message for dialogues and prompts that have none. Default: empty. Key: {@code system_prompt}. */
+        /** System message for dialogues and prompts that have none: a text, or a .txt or .md file. Default: empty.
+            Key: {@code system_prompt}. */
         default B systemPrompt(String value) { return with("system_prompt", value); }
         /** Maximum tokens per row; longer rows are truncated. Default: whole rows, up to the model's context; 1024
             for streams. A whole number of at least 2. Optional. Key: {@code max_length}. */

@@ -1,6 +1,7 @@
 package dev.hone;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.io.Log;
 import dev.hone.eval.Evaluate;
@@ -20,7 +21,7 @@ import dev.hone.train.settings.ModelSettings;
  * @param <T> your type of the questions; for questions from a file or a query, a map of their other columns
  */
 public final class EvaluationBuilder<T> implements EvaluationOptions.All<EvaluationBuilder<T>> {
-    private static final List<String> SCORERS = List.of("reward", "reward_model", "metrics", "plugin_metrics", "judge",
+    private static final List<String> SCORERS = List.of("reward", "reward_model", "guidelines", "metrics", "plugin_metrics", "judge",
             "judge_url");
 
     private final Inputs inputs = new Inputs();
@@ -126,6 +127,18 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
         return this;
     }
 
+    /** Adds a guideline that the rater checks. One that begins with "Never" or "Always" is hard. */
+    public EvaluationBuilder<T> guideline(String sentence) {
+        inputs.guidelines.add(sentence);
+        return this;
+    }
+
+    /** Adds a guideline that an answer keeps if the function returns true. */
+    public EvaluationBuilder<T> guideline(String sentence, Predicate<Completion> kept) {
+        inputs.guideline(sentence, kept);
+        return this;
+    }
+
     /** Adds a score of your own. */
     public EvaluationBuilder<T> check(String name, RowReward<? super T> check) {
         checks.add(inputs.<T>reward(name, 1, check));
@@ -155,7 +168,7 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
             settings.put("reward", "exact_match");
         }
         Evaluate evaluate = new Evaluate(settings, all);
-        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> evaluate.run(Log.NOTICES));
+        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> inputs.guidelines.during(() -> evaluate.run(Log.NOTICES)));
         Evaluation.Result result = worker.start().await(worker::interrupt);
         files.removeEarlier();
         return result;

@@ -1,14 +1,16 @@
 package dev.hone;
 
 import module java.base;
-import dev.hone.stored.StoredRun;
+
 import dev.hone.config.io.JsonNodes;
 import dev.hone.config.io.Log;
 import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.reward.guideline.ProgramGuidelines;
 import dev.hone.rollout.constraint.TrainedAnswers;
+import dev.hone.stored.StoredRun;
 import dev.hone.text.Message;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
@@ -23,6 +25,7 @@ final class Inputs {
     static final String EVAL_DATA = "eval_data";
     /** The column that leads from a row back to the program's object, such as {@code data:12}. */
     private static final String ROW = "hone_row";
+    private static final String GUIDELINES = "guidelines";
     private static final String PROMPT = "prompt";
     private static final String SCHEMA = "answer-schema.json";
     private static final RowSource.Format<Record> RECORDS = (row, key, number) -> Values.columns(row);
@@ -31,6 +34,7 @@ final class Inputs {
     private final Map<String, Object> settings = new LinkedHashMap<>();
     private final Map<String, Writer> sources = new LinkedHashMap<>();
     private final Set<String> withObjects = new HashSet<>();
+    final ProgramGuidelines guidelines = new ProgramGuidelines();
     private @Nullable PromptFormat prompts;
     private boolean needsObjects;
     /** The answers of the training rows. */
@@ -46,8 +50,8 @@ final class Inputs {
         V to(Files files);
     }
 
-    /** The rows of one run by setting, and the schema of their answers if these are typed. */
-    record Files(Map<String, RowSource.Written<?>> written, Optional<Path> schema) {
+    /** The rows of one run by setting, the schema of their answers if these are typed, and the program's guidelines. */
+    record Files(Map<String, RowSource.Written<?>> written, Optional<Path> schema, Optional<Path> guidelines) {
         private Object object(Map<String, String> columns) {
             String[] place = Values.present(ROW, columns.get(ROW)).split(":", 2);
             return Objects.requireNonNull(written.get(place[0])).objects().get(Integer.parseInt(place[1]) - 1);
@@ -196,9 +200,12 @@ final class Inputs {
         };
     }
 
+    void guideline(String sentence, Predicate<Completion> kept) { guidelines.add(sentence, input -> kept.test(new Completion(input))); }
+
     /** The settings, with a placeholder for each file that is not written yet. */
     Map<String, Object> settings() {
         Map<String, Object> all = new LinkedHashMap<>(settings);
+        if (!guidelines.isEmpty()) { all.put(GUIDELINES, ProgramGuidelines.FILE); }
         if (withObjects.contains(DATA) && !format().others().isEmpty()) {
             all.putIfAbsent("prompt_field", PROMPT); // otherwise a column such as context would join the prompt
         }
@@ -209,6 +216,7 @@ final class Inputs {
     Map<String, Object> settings(Files files) {
         Map<String, Object> all = settings();
         files.written().forEach((key, rows) -> all.put(key, List.of(rows.file())));
+        files.guidelines().ifPresent(file -> all.put(GUIDELINES, file));
         files.schema().ifPresent(file -> all.putIfAbsent(AnswerSchema.KEY, file));
         return all;
     }
@@ -223,12 +231,14 @@ final class Inputs {
         }
         Map<String, RowSource.Written<?>> written = new LinkedHashMap<>();
         Optional<JsonNode> schema;
+        Optional<Path> rules;
         Path file = out.resolve(SCHEMA);
-        try (OutFolder _ = sources.isEmpty() ? OutFolder.none() : OutFolder.claim(out, Log.NOTICES, OutFiles.PROGRAM)) {
+        try (OutFolder _ = sources.isEmpty() && guidelines.isEmpty() ? OutFolder.none() : OutFolder.claim(out, Log.NOTICES, OutFiles.PROGRAM)) {
             sources.forEach((key, source) -> written.put(key, source.write(out)));
+            rules = guidelines.write(out, Optional.ofNullable(settings.get(GUIDELINES)).map(given -> Path.of(given.toString())));
             schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
             schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
         }
-        return new Files(written, schema.map(_ -> file));
+        return new Files(written, schema.map(_ -> file), rules);
     }
 }

@@ -328,8 +328,16 @@ public final class MethodOptions {
         /** Label whose score is the reward, if reward_model is a classifier, such as POSITIVE. Optional. Key:
             {@code reward_label}. */
         default B rewardLabel(String value) { return with("reward_label", value); }
-        /** Weights of the reward model and the reward functions, in this order; they multiply the weights in reward.
-            Empty = 1 each. Default: empty. Key: {@code reward_weights}. */
+        /** Markdown file with a list of guidelines for the answers; docs/guidelines.md describes it. Optional. Key:
+            {@code guidelines}. */
+        default B guidelines(Path value) { return with("guidelines", value); }
+        /** Markdown file with a list of guidelines for the answers; docs/guidelines.md describes it. Optional. Key:
+            {@code guidelines}. */
+        default B guidelines(String value) { return with("guidelines", value); }
+        /** Chat model that checks the guidelines: a URL, or judge(url=…). Default: empty. Key: {@code rater}. */
+        default B rater(String value) { return with("rater", value); }
+        /** Weights of the reward model, the reward functions and the guidelines, in this order; they multiply the
+            weights in reward. Empty = 1 each. Default: empty. Key: {@code reward_weights}. */
         default B rewardWeights(double... value) {
             return with("reward_weights", Arrays.stream(value).boxed().toList());
         }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Learns from preferences or from a rater, as {@code hone rlhf} does: SFT, a reward model, and reinforcement
@@ -86,6 +87,33 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         rater = Optional.of(function);
         return rater(Rater.PROGRAM);
     }
+
+    /** A Markdown file with a list of guidelines. */
+    public RlhfBuilder guidelines(Path file) { return with("guidelines", file); }
+
+    /** Adds a guideline that the rater checks. One that begins with "Never" or "Always" is hard. */
+    public RlhfBuilder guideline(String sentence) {
+        inputs.guidelines.add(sentence);
+        return this;
+    }
+
+    /** Adds a guideline that an answer keeps if the function returns true. */
+    public RlhfBuilder guideline(String sentence, Predicate<Completion> kept) {
+        inputs.guideline(sentence, kept);
+        return this;
+    }
+
+    /** The model that writes the first replies by the guidelines: a URL, {@code judge(url=…)}, a folder or a name on the hub. */
+    public RlhfBuilder teacher(String model) { return with("teacher", model); }
+
+    /** The system message of all stages, which the trained model keeps. */
+    public RlhfBuilder systemPrompt(String text) { return with("system_prompt", text); }
+
+    /** The number of threads that compute. Default: all cores. */
+    public RlhfBuilder threads(int count) { return with("threads", count); }
+
+    /** The time for all trainings, such as {@code "30m"}. */
+    public RlhfBuilder timeBudget(String time) { return with("time_budget", time); }
 
     /** The most answers that the rater rates for the training, in all rounds. A pair has two. */
     public RlhfBuilder ratings(int answers) { return with("ratings", answers); }
@@ -189,7 +217,7 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         return new Training(log, stop -> {
             RunSummary summary = BuilderNames.in(getClass(), () -> {
                 try (OutFolder _ = rlhf.claim()) {
-                    return rlhf.write().run(listeners, stop).requireComplete().summary();
+                    return inputs.guidelines.during(() -> rlhf.write().run(listeners, stop)).requireComplete().summary();
                 }
             });
             return new Trained(checked.out(), summary, BuilderNames.verdict(summary, getClass()));

@@ -1,11 +1,13 @@
 package dev.hone;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
-import dev.hone.objective.registry.Supervision;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.reward.NamedReward;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
 
@@ -14,6 +16,7 @@ import dev.hone.train.run.Launcher;
  * the settings of a particular method to {@link #with}. {@link #settings} does not have the chosen values; the run logs them.
  */
 public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
+    private final List<Inputs.Bound<NamedReward>> rewards = new ArrayList<>();
     private boolean hasExamples;
 
     TaskBuilder() { super(Objectives.DEMONSTRATIONS); }
@@ -26,7 +29,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     }
 
     @Override Launcher launcher(Map<String, Object> values) {
-        TrainingChoice choice = Launcher.choose(values, hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
+        TrainingChoice choice = Launcher.choose(values, !rewards.isEmpty() ? Launcher.Program.REWARDS : hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
                 Log.NOTICES);
         Log.message((choice.supervision() == Supervision.CLASSES
                 ? "training a classifier"
@@ -34,6 +37,34 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
                 + choice.settings());
         choice.report(new ProgressLog(getClass()).notices());
         return Launcher.of(choice, values, ORIGIN);
+    }
+
+    @Override Launcher withFunctions(Launcher launcher, Inputs.Files files) {
+        return launcher.with(rewards.stream().map(reward -> reward.to(files)).toList(), List.of(), Optional.empty());
+    }
+
+    /** A Markdown file with a list of guidelines. */
+    public TaskBuilder guidelines(Path file) { return with("guidelines", file); }
+
+    /** Adds a guideline that the rater checks. One that begins with "Never" or "Always" is hard. */
+    public TaskBuilder guideline(String sentence) {
+        inputs.guidelines.add(sentence);
+        return this;
+    }
+
+    /** Adds a guideline that an answer keeps if the function returns true. */
+    public TaskBuilder guideline(String sentence, Predicate<Completion> kept) {
+        inputs.guideline(sentence, kept);
+        return this;
+    }
+
+    /** The chat model that checks the guidelines: a URL, or {@code judge(url=…)}. */
+    public TaskBuilder rater(String service) { return with("rater", service); }
+
+    /** Adds a reward with a name for the metrics. It gets the other columns of the prompt's row. */
+    public TaskBuilder reward(String name, RowReward<Map<String, String>> reward) {
+        rewards.add(inputs.<Map<String, String>>reward(name, 1, reward));
+        return this;
     }
 
     /**

@@ -1,11 +1,13 @@
 package dev.hone.cli;
 
 import module java.base;
+
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.teach.TeachStage;
 
 /** All commands. */
 public record Commands(List<Command> all) {
@@ -39,7 +41,7 @@ public record Commands(List<Command> all) {
 
     public List<Stage> stages() {
         return Stream.concat(all.stream().flatMap(command -> command.stage().stream()),
-                Stream.of(new RatingStage(Optional.empty()), new CompareStage(Optional.empty(), List.of()))).toList();
+                Stream.of(new RatingStage(Optional.empty()), new TeachStage(), new CompareStage(Optional.empty(), List.of()))).toList();
     }
 
     /** The text of {@code hone help}: the everyday commands. */

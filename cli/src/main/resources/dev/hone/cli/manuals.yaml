@@ -56,7 +56,7 @@ help:
   # Sections of the command list; other commands follow under "Other".
   sections:
     Start: [quickstart, train, rlhf, data]
-    Models: [chat, generate, serve, score, evaluate, benchmark, compare, ratings, merge, export, push, new]
+    Models: [chat, generate, serve, score, evaluate, benchmark, compare, ratings, audit, merge, export, push, new]
     Runs: [board, launch, pipeline, recipe, sweep, plan]
     Fine-tuning and distillation: [sft, gkd, sdft, opd, minillm, gold]
     Preference optimisation: [dpo, cpo, simpo, cpo-simpo, orpo, kto, bco, tpo]
@@ -229,7 +229,7 @@ train:
 
 rlhf:
   summary: "learn from people's preferences: SFT, a reward model and reinforcement learning"
-  usage: --model DIR (--preferences FILE | --prompts FILE --rater RATER) --out DIR [--key value …]
+  usage: --model DIR (--preferences FILE | --prompts FILE (--rater RATER | --guidelines FILE)) --out DIR [--key value …]
   purpose: |
     Trains three stages. SFT learns the demonstrations, and then the preferred answers. A reward model learns the pairs. It
     is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
@@ -241,6 +241,9 @@ rlhf:
     --host opens it to your team, and --resume --enough_ratings trains with the ratings so far.
     --skip sft keeps your model, --reward_model replaces the stage reward, and --reward adds a rule.
 
+    With --guidelines FILE, the model learns a Markdown list of rules. A --teacher writes the first replies, the --rater
+    checks each guideline, and the result is a table of them: docs/guidelines.md.
+
     If the preferences have safety labels, a cost model learns them, and ppo-lag limits the cost of the policy's answers.
 
     The settings of each stage are chosen as by hone train, and written into DIR/pipeline.yaml, which you can edit.
@@ -249,6 +252,7 @@ rlhf:
   examples:
     - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf
     - hone rlhf --model models/base --prompts prompts.txt --rater people --rounds 2 --out runs/rlhf
+    - hone rlhf --model models/chat --prompts prompts.jsonl --guidelines rules.md --rater http://127.0.0.1:8080/v1 --out runs/shop
     - hone rlhf --model models/base --preferences ratings.jsonl --demonstrations answers.jsonl --out runs/rlhf
     - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf --method ppo --ppo.max_steps 100
 
@@ -290,6 +294,7 @@ evaluate:
     better or worse. If it finds no difference, it estimates how many questions are needed to detect one. With
     min_score or fail_if_worse, a failed check gives exit code 2. Writes evaluation.json, answers.jsonl and
     report.html. Without a reward or a metric, it compares the answers with the expected ones. See docs/evaluation.md.
+    --guidelines FILE adds a table of the kept guidelines. With --url instead of a model folder, it tests a server.
   examples:
     - hone evaluate --model runs/bot/model --data questions.jsonl --reward exact_match --min_score exact_match=0.8 --out runs/eval
     - hone evaluate --model runs/ppo/model --before runs/chat/model --data held-out.jsonl --reward_model runs/reward/model --out runs/eval
@@ -319,6 +324,16 @@ ratings:
     The flag --ratings of hone rlhf is unrelated: it limits the number of rated answers.
   examples:
     - hone ratings feedback
+
+audit:
+  summary: let people check 30 decisions of the rater of guidelines
+  usage: 'FOLDER [--key value …]'
+  purpose: |
+    Serves a page with 30 answers of a run or an evaluation. People say whether each one keeps a guideline, without
+    seeing the rater's decision. The rater has called half of them broken, if there are enough. After Ctrl-C, the
+    command prints the agreement, and the rater's reasons where people differ. Repeat it to continue.
+  examples:
+    - hone audit runs/shop
 
 benchmark:
   summary: run MMLU, ARC, HellaSwag, GSM8K, IFEval and other public benchmarks
@@ -405,6 +420,7 @@ generate:
     written; with --pairs, the best and the worst, for hone dpo. --draft_model turns on speculative decoding.
     Models from hone ilql also use their Q heads; --ilql_beta is the weight, or a list of weights to compare. Models
     trained with --properties accept requests such as --properties quality=0.9,length=3.
+    With --url, a model on an OpenAI-compatible server answers; hone generate --url URL --help lists those settings.
   examples:
     - hone generate --model runs/chat/model --prompt 'What is the capital of France?'
     - hone generate --model models/base --prompt 'Once upon a time' --chat_template none --temperature 0.8

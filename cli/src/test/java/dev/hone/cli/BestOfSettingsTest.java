@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import module java.base;
+
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
@@ -59,11 +60,11 @@ class BestOfSettingsTest {
         }
     }
 
-    private List<String> served() throws IOException, InterruptedException {
+    private List<String> served(String picker) throws IOException, InterruptedException {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         PrintStream terminal = new PrintStream(log, true, StandardCharsets.UTF_8);
         Thread server = Thread.ofPlatform().start(() -> Main.run(
-                List.of("serve", "--model=" + model, "--reward_model=" + reward, "--dtype=fp32", "--port=0"),
+                List.of("serve", "--model=" + model, picker, "--dtype=fp32", "--port=0"),
                 InputStream.nullInputStream(), terminal, terminal));
         try (HttpClient client = HttpClient.newHttpClient()) {
             await().until(() -> !server.isAlive() || log.toString(StandardCharsets.UTF_8).contains("6 candidates"));
@@ -97,8 +98,19 @@ class BestOfSettingsTest {
         }
         assertThat(answers(loader.languageModel())).isNotEqualTo(best);
         assertThat(answers(loader.bestOf(6, reward.toString()).languageModel())).isEqualTo(best);
-        assertThat(served()).isEqualTo(best);
+        assertThat(served("--reward_model=" + reward)).isEqualTo(best);
         assertThat(chat(String.join("\n/reset\n", QUESTIONS), 6).out()).containsSubsequence(best);
+    }
+
+    @Test
+    void theServerPicksByGuidelinesOrARule() throws IOException, InterruptedException {
+        ModelLoader loader = ModelLoader.of(model).dtype(ComputeDType.FP32);
+        List<String> shortest = answers(loader.languageModel().withBestOf(6, (_, answer) -> -answer.content().length()));
+        assertThat(shortest).isNotEqualTo(answers(loader.languageModel()));
+        assertThat(served("--reward=length(target=1000, unit=characters):-1")).isEqualTo(shortest);
+        Path rules = Files.writeString(folder.resolve("rules.md"), "- Never begin like that. `regex(pattern='^orninornin'):-1`");
+        assertThat(answers(loader.languageModel())).anyMatch(answer -> answer.startsWith("orninornin"));
+        assertThat(served("--guidelines=" + rules)).noneMatch(answer -> answer.startsWith("orninornin"));
     }
 
     @Test

@@ -1,22 +1,23 @@
 package dev.hone.cli.command;
 
 import module java.base;
+
 import dev.hone.cli.BestOfSettings;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Dialogue;
 import dev.hone.cli.DraftSettings;
+import dev.hone.cli.Picker;
 import dev.hone.cli.Terminal;
-import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.PrepackedWeights;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
-import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
@@ -31,7 +32,7 @@ public final class ChatCommand extends Command {
                     + " http://127.0.0.1:8000/v1. Works with system, model (its name there), max_new_tokens,"
                     + " temperature, seed, chat_template_kwargs and api_key_env.")
             Optional<String> url,
-            @Setting(doc = "System message of the chat.")
+            @Setting(textFile = true, aliases = "system_prompt", doc = "System message of the chat: a text, or a .txt or .md file.")
             Optional<String> system,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
                     + " text; empty = the model's template.")
@@ -48,7 +49,7 @@ public final class ChatCommand extends Command {
 
     /** With a URL, the chat uses a server and has other settings. */
     @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
-        return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url="))
+        return Endpoint.isNamed(words)
                 ? new RemoteChatCommand()
                 : this;
     }
@@ -63,12 +64,12 @@ public final class ChatCommand extends Command {
         List<Image> images = new ArrayList<>(settings.image().stream().map(Path::of).map(Image::of).toList());
         TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
         BestOfSettings picks = call.get(BestOfSettings.class);
-        try (AnswerScorer scorer = picks.open(files, Map.of()).orElse(null);
+        try (Picker picker = picks.open(files, Map.of(), terminal::note);
                 TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
                         () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
                                 settings.chatTemplateKwargs(), sampling, 1, List.of(), terminal::note));
                 PrepackedWeights _ = generator.prepacked();
-                Chat chat = new Chat(generator, settings.system(), picks.with(scorer, terminal::note), terminal)) {
+                Chat chat = new Chat(generator, settings.system(), picker.bestOf(), terminal)) {
             if (terminal.interactive()) {
                 terminal.note("Chat with " + ServeCommand.usualName(files.model())
                         + ". /quit or Ctrl-D leaves, /help lists more.");

@@ -1,7 +1,9 @@
 package dev.hone.cli.command;
 
 import module java.base;
+
 import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.pipeline.stage.EvaluationStage;
 
@@ -12,5 +14,9 @@ public final class EvaluateCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         EvaluationStage.perform(call.config(), terminal::note, terminal::result);
         return 0;
+    }
+
+    @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
+        return Endpoint.isNamed(words) ? new RemoteEvaluateCommand() : this;
     }
 }

@@ -1,7 +1,9 @@
 package dev.hone.cli.command;
 
 import module java.base;
+
 import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
 import dev.hone.cli.DraftSettings;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.ScoredCompletions;
@@ -46,6 +48,8 @@ import dev.hone.train.settings.RewardSettings;
 
 /** {@code hone generate}: completions of prompts. */
 public final class GenerateCommand extends Command implements Stage {
+    static final String SYSTEM = "System message before each prompt: a text, or a .txt or .md file.";
+
     @SettingGroup("Prompts and output")
     record Settings(
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
@@ -69,7 +73,7 @@ public final class GenerateCommand extends Command implements Stage {
             @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
                     + " name overrides them.")
             Map<String, String> chatTemplateKwargs,
-            @Setting(doc = "System message before each prompt.")
+            @Setting(textFile = true, aliases = "system_prompt", doc = SYSTEM)
             Optional<String> system,
             @Setting(value = "1", min = 1, max = 100_000, doc = "Number of completions per prompt.")
             int numReturnSequences,
@@ -90,9 +94,7 @@ public final class GenerateCommand extends Command implements Stage {
             @Setting(doc = "File for the completions, as JSON Lines. Default: standard output.")
             Optional<Path> out) {
         Settings {
-            new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
-                    prompt.isPresent() ? "both prompt and data" : "nothing", "one of prompt and data",
-                    "Give --prompt TEXT or --data FILE.")
+            requirePrompts(prompt, data)
                     .require(image.isEmpty() || prompt.isPresent(), "image", image, "no value with data",
                             "Rows name their images in the column images.")
                     .require(reward.isEmpty() && rewardModel.isEmpty() || numReturnSequences > 1,
@@ -107,7 +109,7 @@ public final class GenerateCommand extends Command implements Stage {
             List<Image> images = image.stream().map(Path::of).map(Image::of).toList();
             List<Sample> prompts = prompt.map(text -> List.of(Sample.dialogue(Message.user(images, text))))
                     .orElseGet(() -> fromFiles(model));
-            return system.map(text -> prompts.stream().map(each -> with(text, each)).toList()).orElse(prompts);
+            return withSystem(system, prompts);
         }
 
         private List<Sample> fromFiles(Path model) {
@@ -118,13 +120,34 @@ public final class GenerateCommand extends Command implements Stage {
                     .withImages(LoadedModel.images(model, imageFolder).withColumns(imageField))).samples();
         }
 
-        private static Sample with(String system, Sample sample) {
-            Passage.Dialogue prompt = (Passage.Dialogue) sample.prompt();
-            if (prompt.messages().getFirst().role() == Role.SYSTEM) { return sample; }
-            List<Message> turns = new ArrayList<>(prompt.messages());
-            turns.addFirst(Message.system(system));
-            return sample.withPrompt(prompt.with(turns));
         }
+
+    static Checks requirePrompts(Optional<String> prompt, List<String> data) {
+        return new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt", prompt.isPresent() ? "both prompt and data" : "nothing",
+                "one of prompt and data", "Give --prompt TEXT or --data FILE.");
+    }
+
+    static List<Sample> withSystem(Optional<String> system, List<Sample> prompts) {
+        return prompts.stream().map(sample -> {
+            Passage.Dialogue prompt = (Passage.Dialogue) sample.prompt();
+            return system.filter(_ -> prompt.messages().getFirst().role() != Role.SYSTEM).map(text -> sample
+                    .withPrompt(prompt.with(Stream.concat(Stream.of(Message.system(text)), prompt.messages().stream()).toList()))).orElse(sample);
+        }).toList();
+    }
+
+    /** The last message of a prompt, as a quotation. */
+    static String quoted(Sample prompt) {
+        return "> " + Image.replace(prompt.prompt().messages().getLast().content(),
+                image -> "[" + image.file().map(Path::getFileName).map(Path::toString).orElse("image") + "] ").replace("\n", "\n> ") + "\n";
+    }
+
+    /** A completion with the columns of its prompt. */
+    static Map<String, Object> row(Sample asked, int number, int sample, String completion) {
+        List<Message> turns = asked.prompt().messages();
+        Map<String, Object> row = new TreeMap<>(asked.fields());
+        row.putAll(Results.row("row", number, "sample", sample, "prompt",
+                turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Message::toMap).toList(), "completion", completion));
+        return row;
     }
 
     public GenerateCommand() {
@@ -133,6 +156,10 @@ public final class GenerateCommand extends Command implements Stage {
     }
 
     @Override public Optional<Stage> stage() { return Optional.of(this); }
+
+    @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
+        return Endpoint.isNamed(words) ? new RemoteGenerateCommand() : this;
+    }
 
     @Override public Makes makes() { return Makes.DATA; }
 
@@ -327,21 +354,14 @@ public final class GenerateCommand extends Command implements Stage {
         }
 
         private String text(Rollout rollout) {
-            Message asked = prompts.get(rollout.prompt()).prompt().messages().getLast();
-            String shown = Image.replace(asked.content(),
-                    image -> "[" + image.file().map(Path::getFileName).map(Path::toString).orElse("image") + "] ");
-            return (samples > 1 && rollout.sample() > 0 ? "" : "> " + shown.replace("\n", "\n> ") + "\n")
+            return (samples > 1 && rollout.sample() > 0 ? "" : quoted(prompts.get(rollout.prompt())))
                     + (samples == 1 ? "" : "[" + (rollout.sample() + 1) + " of " + samples + "] ")
                     + rollout.text().orElse("") + "\n";
         }
 
         private Map<String, Object> row(Rollout rollout) {
-            Sample asked = prompts.get(rollout.prompt());
-            List<Message> turns = asked.prompt().messages();
-            Map<String, Object> row = new TreeMap<>(asked.fields());
-            row.putAll(Results.row("row", rollout.prompt(), "sample", rollout.sample(), "prompt",
-                    turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Message::toMap).toList(),
-                    "completion", rollout.text().orElse(""), "stop", rollout.stop().name().toLowerCase(Locale.ROOT),
+            Map<String, Object> row = GenerateCommand.row(prompts.get(rollout.prompt()), rollout.prompt(), rollout.sample(), rollout.text().orElse(""));
+            row.putAll(Results.row("stop", rollout.stop().name().toLowerCase(Locale.ROOT),
                     "token_count", rollout.completionIds().length, "token_ids", rollout.completionIds(), "logprobs",
                     rollout.logProbs(), "policy_logprobs", rollout.policyLogProbs()));
             return row;

@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.RemoteChat;
 import dev.hone.cli.Terminal;
@@ -19,7 +20,7 @@ final class RemoteChatCommand extends Command {
             Optional<String> model,
             @Setting(value = "HONE_API_KEY", doc = "Name of the environment variable with the server's key, if it needs one.")
             String apiKeyEnv,
-            @Setting(doc = "System message of the chat.")
+            @Setting(textFile = true, aliases = "system_prompt", doc = "System message of the chat: a text, or a .txt or .md file.")
             Optional<String> system,
             @Setting(min = 1, doc = "Maximum length of a reply in tokens. Default: the server's setting.")
             Optional<Integer> maxNewTokens,

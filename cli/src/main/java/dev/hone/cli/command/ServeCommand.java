@@ -1,8 +1,10 @@
 package dev.hone.cli.command;
 
 import module java.base;
+
 import dev.hone.cli.BestOfSettings;
 import dev.hone.cli.Command;
+import dev.hone.cli.Picker;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
@@ -18,7 +20,6 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
-import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.ModelKeys;
 import dev.hone.serve.Route;
@@ -183,10 +184,10 @@ public final class ServeCommand extends Command {
         BestOfSettings picks = call.get(BestOfSettings.class);
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
-                AnswerScorer scorer = picks.open(files, settings.scorerInput()).orElse(null);
+                Picker picker = picks.open(files, settings.scorerInput(), terminal::note);
                 FineTuningService jobs = jobs(call, terminal).orElse(null);
                 ServedModels models = new ServedModels(opener, call.get(WeightSettings.class).quantisation(),
-                        jobs == null ? ServedModels.Offer.NONE : jobs, picks.with(scorer, terminal::note))) {
+                        jobs == null ? ServedModels.Offer.NONE : jobs, picker.bestOf())) {
             ModelKeys keys = ModelKeys.read(web, jobs != null || settings.samplerWeights().isPresent(), environment);
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);
@@ -207,8 +208,7 @@ public final class ServeCommand extends Command {
                         + keys.client().map(_ -> ", with the key of " + web.keyVariable(ServerKey.CLIENT)).orElse("")
                         + keys.training().map(_ -> "; training needs the key of " + ServerKey.TRAINING.variable())
                                 .orElse(""));
-                picks.rewardModel().ifPresent(folder -> terminal
-                        .note(usualName(folder) + " picks each answer from " + picks.candidates() + " candidates"));
+                picks.name(ServeCommand::usualName).ifPresent(judge -> terminal.note(judge + " picks each answer from " + picks.candidates() + " candidates"));
                 terminal.note("chat in the browser: " + (keys.own().isPresent() ? server.loginUrl() : server.url()));
                 awaitSignal(interrupts);
             }

@@ -1,6 +1,7 @@
 package dev.hone.cli.main;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Failure;
@@ -31,6 +32,7 @@ import dev.hone.cli.command.ServeCommand;
 import dev.hone.cli.command.TrainCommand;
 import dev.hone.cli.launch.LaunchCommand;
 import dev.hone.cli.page.AnnotateCommand;
+import dev.hone.cli.page.AuditCommand;
 import dev.hone.cli.page.BoardCommand;
 import dev.hone.cli.pipeline.PipelineCommand;
 import dev.hone.cli.pipeline.RlhfCommand;
@@ -60,7 +62,7 @@ public final class Main {
             Objectives.commands().stream().map(TrainCommand::new),
             Stream.of(new InferredCommand(), new LaunchCommand(), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
-                    new CompareCommand(), new RatingsCommand(),
+                    new CompareCommand(), new RatingsCommand(), new AuditCommand(),
                     new RlhfCommand(), new PipelineCommand(), new RecipeCommand(), new SweepCommand(),
                     new DataCommand(),
                     new GenerateCommand(), new EpisodesCommand(), new ChatCommand(), new ServeCommand(),

@@ -1,6 +1,7 @@
 package dev.hone.cli.page;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
@@ -28,7 +29,7 @@ import dev.hone.train.settings.ColumnSettings;
 
 /** {@code hone annotate}: people rank, write and label answers in the browser. */
 public final class AnnotateCommand extends Command {
-    private static final String PORT = "8002";
+    static final String PORT = "8002";
 
     private final String main;
 

@@ -1,6 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+
 import dev.hone.cli.Failure;
 import dev.hone.cli.Heartbeat;
 import dev.hone.cli.RankProcess;
@@ -152,6 +153,7 @@ public final class PipelineOutput implements Pipeline.Listener {
     /** The error of an early end has its cause, so the short output leaves out that verdict. */
     private void printResult(PipelineRun run) {
         Verdict verdict = run.verdict();
+        run.guidelines().lines().forEach(view::result);
         verdict.lines().forEach(view::detail);
         if (!verbose && run.isComplete()) { verdict.shortLines()
                 .forEach(line -> terminal.result(view.wrapped(line))); }

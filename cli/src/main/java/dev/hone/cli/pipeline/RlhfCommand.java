@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.train.choice.RlhfChoice;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
@@ -12,6 +12,7 @@ import dev.hone.pipeline.rlhf.NextRound;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.train.checkpoint.OutFolder;
+import dev.hone.train.choice.RlhfChoice;
 
 /** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from preferences or from a rater. */
 public final class RlhfCommand extends Command {
@@ -50,6 +51,10 @@ public final class RlhfCommand extends Command {
         run.rewardModel().ifPresent(scorer -> commands.put("serve",
                 List.of("serve", "--model", model, "--reward_model", scorer, "--best_of",
                         String.valueOf(RlhfChoice.BEST_OF.count()))));
+        settings.guidelines().filter(_ -> settings.followsGuidelines()).ifPresent(file -> commands.put("serve", Stream.concat(
+                Stream.of("serve", "--model", model, "--guidelines", file.toString()),
+                Stream.of("--rater", settings.rater()).filter(_ -> !settings.rater().isEmpty())).toList()));
+        if (run.guidelines().hasOpinions()) { commands.put("audit", List.of("audit", run.out().toString())); }
         commands.put("export", List.of("export", "--model", model, "--out", model + ".gguf"));
         commands.put("next round", NextRound.command(settings, flags.words(), run.model()));
         return commands;

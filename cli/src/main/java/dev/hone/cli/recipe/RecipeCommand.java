@@ -1,6 +1,7 @@
 package dev.hone.cli.recipe;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.pipeline.PipelineCommand;
@@ -54,7 +55,7 @@ public final class RecipeCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         List<String> flags = StageFlags.select(call.words(), reader(), false);
-        boolean rlhf = settings.name().equals(Optional.of(RecipeFile.RLHF.name()));
+        boolean rlhf = Stream.of(RecipeFile.RLHF, RecipeFile.GUIDELINES).anyMatch(each -> settings.name().equals(Optional.of(each.name())));
         new Checks().require(settings.name().isPresent() || call.words().size() == 1, "name", "nothing",
                 "a recipe before the flags", "hone recipe lists them.")
                 .require(rlhf || !settings.writeOnly() || flags.isEmpty(), "write_only", String.join(" ", flags),
@@ -68,7 +69,7 @@ public final class RecipeCommand extends Command {
                 .require(recipe.hasSources() || settings.sources().isEmpty(), "sources", settings.sources(), "no value",
                         "The recipe " + recipe.name() + " reads no published files.")
                 .done();
-        if (rlhf) { return new RlhfRecipe(settings, call, terminal).run(flags); }
+        if (rlhf) { return new RlhfRecipe(recipe, settings, call, terminal).run(flags); }
         Path file = settings.file().orElse(Path.of(recipe.fileName(settings.size())));
         write(file, recipe.text(settings.size()).getBytes(StandardCharsets.UTF_8));
         terminal.note("the recipe is in " + file + "; after editing it, run it with hone pipeline " + file);

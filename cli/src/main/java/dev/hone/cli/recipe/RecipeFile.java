@@ -1,6 +1,7 @@
 package dev.hone.cli.recipe;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JarFiles;
 import dev.hone.config.io.WholeFolder;
@@ -18,13 +19,14 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             .map(cells -> new RecipeFile(cells[0], cells[4], Optional.of(cells[1]).filter(time -> !time.isEmpty()),
                     cells[2], cells[3]))
             .toList();
-    /** This recipe has no file, because {@code hone rlhf} writes its pipeline. */
+    /** These two recipes have no file, because {@code hone rlhf} writes their pipeline. */
     static final RecipeFile RLHF = LISTED.getFirst();
+    static final RecipeFile GUIDELINES = LISTED.get(1);
     /** The recipes with a file. */
-    static final List<RecipeFile> ALL = LISTED.subList(1, LISTED.size());
+    static final List<RecipeFile> ALL = LISTED.subList(2, LISTED.size());
 
     /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
-    private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write, "pictures",
+    private static final Map<String, Consumer<Path>> DATA = Map.of("guidelines", ShopRequests::write, "arithmetic", Sums::write, "pictures",
             Shapes::write, "preferences", Reviews::write, "stack-llama", Reviews::write, "hh-rlhf", Advice::writePairs,
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
@@ -68,7 +70,7 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     String text(Size size) { return resource(fileName(size)); }
 
-    private static String resource(String file) {
+    static String resource(String file) {
         return JarFiles.text(RecipeFile.class, "/dev/hone/cli/recipes/" + file);
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.cli.recipe;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.pipeline.RlhfCommand;
@@ -16,8 +17,8 @@ import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
-/** Runs {@code hone rlhf} with its defaults on people's ratings, and tests the models on new prompts. */
-record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal terminal) {
+/** Runs {@code hone rlhf} with its defaults on people's ratings or on guidelines, and tests the models on new prompts. */
+record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Call call, Terminal terminal) {
     private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
     private static final int ANSWER_TOKENS = 80;
     /** The user's flags that also apply to the test. */
@@ -25,21 +26,24 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
 
     /** @param flags of {@code hone rlhf} */
     int run(List<String> flags) {
-        new Checks().require(settings.file().isEmpty(), "file", settings.file(), "no value for the recipe rlhf",
+        new Checks().require(settings.file().isEmpty(), "file", settings.file(), "no value for the recipe " + recipe.name(),
                 "Its file is pipeline.yaml in --out.").done();
         RlhfCommand command = new RlhfCommand();
         Section given = ConfigReader.of(List.of()).given(flags, List.of());
-        Path out = Path.of(given.text("out").orElse("runs/rlhf-recipe"));
+        Path out = Path.of(given.text("out").orElse("runs/" + recipe.name() + "-recipe"));
         Path parent = Objects.requireNonNullElse(out.getParent(), Path.of(""));
-        Path data = RecipeFile.RLHF.dataFolder(parent);
-        Map<String, Object> task = Results.row("model", MODEL, "chat_template", "none", "preferences",
+        Path data = recipe.dataFolder(parent);
+        Map<String, Object> task = recipe.equals(RecipeFile.GUIDELINES)
+                ? Results.row("model", MODEL + "-Instruct", "prompts", data.resolve("prompts.jsonl"), "guidelines",
+                        data.resolve("guidelines.md"), "system_prompt", ShopRequests.SYSTEM, "max_completion_length", ANSWER_TOKENS, "out", out)
+                : Results.row("model", MODEL, "chat_template", "none", "preferences",
                 data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"), "out", out);
         if (settings.writeOnly()) { task.put("write_only", true); }
         if (given.keys().contains("skip")) { task.remove("demonstrations"); }
         task.keySet().removeAll(given.keys());
         List<String> words = Stream.concat(TrainingChoice.flags(task).stream(), flags.stream()).toList();
         Config config = command.reader().parse(command.arguments(words));
-        RecipeFile.RLHF.writeData(parent, settings.sources(), terminal::note);
+        recipe.writeData(parent, settings.sources(), terminal::note);
         if (settings.plan().isPresent()) { return plan(words, settings.plan().get()); }
         terminal.note("running hone rlhf " + UrlKeys.masked(String.join(" ", words)));
         int code = run(command, words);
@@ -59,12 +63,14 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
 
     private void test(RlhfSettings task, Path data, Section given) {
         Map<String, Path> models = new LinkedHashMap<>(Map.of("input", task.model()));
-        if (task.skip().isEmpty()) { models.put("sft", task.out().resolve("sft/model")); }
+        if (task.skip().isEmpty() && !task.followsGuidelines()) { models.put("sft", task.out().resolve("sft/model")); }
         models.put("result", task.out().resolve("model"));
         Map<String, Object> common = Results.row("data", data.resolve("test.jsonl").toString(), "prompt_field",
                 "prompt",
-                "chat_template", task.chatTemplate(), "reward", "regex(as=good, fact=check)", "max_completion_length",
-                task.maxCompletionLength().orElse(ANSWER_TOKENS));
+                "chat_template", task.chatTemplate(), "max_completion_length", task.maxCompletionLength().orElse(ANSWER_TOKENS));
+        common.putAll(task.followsGuidelines()
+                ? Map.of("guidelines", data.resolve("guidelines.md"), "system_prompt", given.text("system_prompt").orElse(ShopRequests.SYSTEM))
+                : Map.of("reward", "regex(as=good, fact=check)"));
         OF_TEST.forEach(key -> given.text(key).ifPresent(value -> common.put(key, value)));
         Path folder = task.out().resolve("test");
         SequencedMap<String, List<TestAnswers.Answer>> answers = new LinkedHashMap<>();
@@ -76,8 +82,9 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         terminal.result("");
         terminal.table(scores.table());
         scores.lines().forEach(terminal::result);
-        terminal.result(
-                "A good answer has all facts and no others, and does not repeat itself. Read them in " + folder);
+        terminal.result("A good answer " + (task.followsGuidelines()
+                ? "keeps all guidelines"
+                : "has all facts and no others, and does not repeat itself") + ". Read them in " + folder);
     }
 
     private List<TestAnswers.Answer> answers(Map<String, Object> common, Path model, Path out) {

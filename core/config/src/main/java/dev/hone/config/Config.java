@@ -66,7 +66,7 @@ public final class Config {
         return new Config(changed.records, notes, later, all);
     }
 
-    /** Replaces values in one record. Unknown keys are ignored. */
+    /** Replaces values in one record. Unknown keys are ignored. A text stays a text, because it can come from a stranger's model. */
     @Internal
     @SuppressWarnings("unchecked") // the class of a record instance
     public static <R extends Record> R with(R record, Map<String, ?> changes) {
@@ -75,7 +75,7 @@ public final class Config {
         if (known.isEmpty()) { return record; }
         Map<String, Object> values = ConfigWriter.toMap(record);
         values.putAll(known);
-        return ConfigReader.record((Class<R>) record.getClass(), values);
+        return ScopedValue.where(TextFile.LITERAL, true).call(() -> ConfigReader.record((Class<R>) record.getClass(), values));
     }
 
     /** The declaration of each key of a record, in order. */

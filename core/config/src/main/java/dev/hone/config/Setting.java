@@ -38,6 +38,9 @@ public @interface Setting {
     /** Whether the value can name input files. {@code ~} is then the home folder, as in every Path. */
     boolean files() default false;
 
+    /** Whether the name of a {@code .txt} or {@code .md} file stands for its text. */
+    boolean textFile() default false;
+
     /** The kind of file that the value names; models and data sets can also be names on a hub. */
     Names names() default Names.OTHER;
 

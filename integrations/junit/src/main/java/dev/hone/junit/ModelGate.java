@@ -32,6 +32,15 @@ public @interface ModelGate {
     /** Checks of each answer, by the names of {@code hone evaluate --reward}. */
     String[] reward() default {};
 
+    /** A Markdown file with guidelines. The score {@code guidelines} is the share of answers that keep all. */
+    String guidelines() default "";
+
+    /** Further guidelines, which the rater checks. */
+    String[] guideline() default {};
+
+    /** The chat model that checks the guidelines: a URL, or {@code judge(url=…)}. */
+    String rater() default "";
+
     /** Smallest scores, such as {@code exact_match=0.8}. */
     String[] minScore() default {};
 
@@ -43,4 +52,13 @@ public @interface ModelGate {
 
     /** Folder for the results; empty = {@code target/evaluation/CLASS.METHOD}. */
     String out() default "";
+
+    /** Makes a static field of the type {@code Predicate<RewardInput>} a guideline of all gates in its class. */
+    @Documented
+    @Target(ElementType.FIELD)
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Guideline {
+        /** The sentence. One that begins with "Never" or "Always" is hard. */
+        String value();
+    }
 }

@@ -1,16 +1,21 @@
 package dev.hone.junit;
 
 import module java.base;
+
 import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
 import dev.hone.eval.GateException;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.guideline.ProgramGuidelines;
 import dev.hone.runtime.JarModels;
+import java.lang.reflect.Field;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs the evaluation of a {@link ModelGate}, once for each test. */
 public final class ModelGateExtension implements BeforeTestExecutionCallback, ParameterResolver {
@@ -46,13 +51,31 @@ public final class ModelGateExtension implements BeforeTestExecutionCallback, Pa
         for (Map.Entry<String, String> setting : pairs(gate.settings()).entrySet()) {
             evaluation = evaluation.with(setting.getKey(), value(setting.getValue()));
         }
+        ProgramGuidelines guidelines = guidelines(gate, context.getRequiredTestClass());
+        Optional<Path> given = Optional.of(gate.guidelines()).filter(file -> !file.isEmpty()).map(Path::of);
+        Optional<Path> file = guidelines.write(Path.of(out + "-guidelines"), given).or(() -> given);
+        if (file.isPresent()) { evaluation = evaluation.with("guidelines", file.get()); }
+        if (!gate.rater().isEmpty()) { evaluation = evaluation.with("rater", gate.rater()); }
         try {
-            Evaluation.Result result = evaluation.run();
+            Evaluation.Result result = guidelines.during(evaluation::run);
             result.scores().forEach(score -> score.lines().forEach(line -> IO.println(gate.model() + ": " + line)));
             return result;
         } catch (GateException failed) {
             throw new AssertionError(failed.getMessage(), failed);
         }
+    }
+
+    @SuppressWarnings("unchecked") // the annotation states the type
+    private static ProgramGuidelines guidelines(ModelGate gate, Class<?> test) {
+        ProgramGuidelines all = new ProgramGuidelines();
+        Stream.of(gate.guideline()).forEach(all::add);
+        for (Field field : AnnotationSupport.findAnnotatedFields(test, ModelGate.Guideline.class)) {
+            if (!(ReflectionSupport.tryToReadFieldValue(field, null).toOptional().orElse(null) instanceof Predicate<?> kept)) {
+                throw new IllegalArgumentException("the guideline " + field.getName() + ": expected a static Predicate<RewardInput>");
+            }
+            all.add(Objects.requireNonNull(field.getAnnotation(ModelGate.Guideline.class)).value(), (Predicate<RewardInput>) kept);
+        }
+        return all;
     }
 
     /** A number or truth value as such: settings take no texts for them. */

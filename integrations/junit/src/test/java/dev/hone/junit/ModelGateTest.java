@@ -3,8 +3,11 @@ package dev.hone.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.eval.Evaluation;
+import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Golden;
+import dev.hone.train.report.GuidelineReport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 @Tag("slow")
 class ModelGateTest {
@@ -31,6 +35,27 @@ class ModelGateTest {
         @Test
         @ModelGate(model = MODEL, questions = QUESTIONS, reward = "exact_match", minScore = "exact_match = 0.5", settings = "max_completion_length=3")
         void fails() {}
+    }
+
+    /** A user's gate with a guideline in Java. */
+    static class Guided {
+        @ModelGate.Guideline("Never answer the rowers.")
+        static final Predicate<RewardInput> SILENT = input -> !input.prompt().contains("rows");
+
+        @Test
+        @ModelGate(model = MODEL, questions = QUESTIONS, minScore = "guidelines=0.9", settings = "max_completion_length=3")
+        void fails() {}
+    }
+
+    @Test
+    void aNamedLambdaIsAGuideline() {
+        SummaryGeneratingListener summary = new SummaryGeneratingListener();
+        LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectClass(Guided.class)).build(), summary);
+        assertThat(summary.getSummary().getFailures().getFirst().getException()).hasMessageContaining("guidelines is 0.000, expected at least 0.900");
+        assertThat(GuidelineReport.read(Path.of("target/evaluation/Guided.fails")).rows().getFirst()).satisfies(row -> {
+            assertThat(row.guideline()).isEqualTo("Never answer the rowers.");
+            assertThat(row.after().orElseThrow().value()).isEqualTo(0.5);
+        });
     }
 
     @BeforeAll

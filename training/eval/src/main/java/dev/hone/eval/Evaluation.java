@@ -1,7 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.train.verdict.BlindRating;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Internal;
@@ -17,6 +17,7 @@ import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FieldAccuracy;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.chat.AnswerPair;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
@@ -36,6 +37,7 @@ import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.offline.RewardQuality.Interval;
 import dev.hone.train.report.Advice;
+import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
@@ -44,8 +46,10 @@ import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.verdict.BlindRating;
 import dev.hone.train.verdict.Difference;
 import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.GuidelineTable;
 import dev.hone.train.verdict.Witness;
 
 /**
@@ -102,7 +106,8 @@ public final class Evaluation {
         this.chosen = rewards.chosen();
         this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
         this.given = usual.map(score -> List.of(score.check())).orElse(List.copyOf(checks));
-        this.task = usual.map(DefaultScore::metric).orElse(Metric.REWARD);
+        this.task = usual.map(DefaultScore::metric)
+                .orElse(rewards.guidelines().isPresent() && chosen.size() + given.size() == 1 ? Metric.KEPT : Metric.REWARD);
         settings.schema(); // refuses an unusable schema before a model opens
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
@@ -302,17 +307,21 @@ public final class Evaluation {
         try {
             Judges judges = Judges.in(comparison.out(), notes);
             Optional<PairJudge> pairJudge = PairJudge.open(judge, judges, owned);
-            Responder responder = responder(checks(judges, owned));
+            List<NamedReward> checks = checks(judges, owned);
+            Responder responder = responder(checks);
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
+            Optional<GuidelineTable> table = KeepsAll.table(checks, compared, questions,
+                    answer -> Objects.requireNonNull(responder.inputs().get(answer)));
+            GuidelineReport guidelines = table.map(GuidelineTable::report).orElse(GuidelineReport.NONE);
             Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared),
                     questions);
             Findings checked = EvaluationVerdict.of(scored, questions, judgeScore, task,
                     Witness.knows(chosen.stream().filter(each -> each.weight() != 0).toList(), model.model()),
-                    isFirstMetricLower());
+                    isFirstMetricLower()).and(table.stream().flatMap(GuidelineTable::checks));
             Optional<BlindRating> rating = comparison.before()
                     .map(other -> new BlindRating(comparison.out(), model.model(), other));
             Findings found = rating.map(each -> each.settle(checked)).orElse(checked);
@@ -326,8 +335,10 @@ public final class Evaluation {
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) { verdict.write(comparison.out()); }
             EvaluationReport.page(result, name(model.model()),
-                    comparison.before().or(settings::earlier).map(Evaluation::name), other.map(_ -> verdict))
+                    comparison.before().or(settings::earlier).map(Evaluation::name), other.map(_ -> verdict), guidelines)
                     .write(comparison.out().resolve("report.html"));
+            guidelines.write(comparison.out());
+            guidelines.lines().forEach(notes);
             return result;
         } catch (FatalRewardException failure) {
             if (comparison.before().isPresent() || earlier.isPresent()) {
@@ -352,8 +363,11 @@ public final class Evaluation {
         return checks.stream().map(Evaluation::strict).toList();
     }
 
-    /** An answer that cannot be read is wrong. Leaving it out would hide the loss of right answers. */
+    /** An answer that cannot be read is wrong, or it would hide the loss of right answers. Guidelines count only together. */
     private static NamedReward strict(NamedReward check) {
+        if (check.function() instanceof GuidelineReward guidelines) {
+            return new NamedReward(check.name(), new KeepsAll(guidelines), check.weight());
+        }
         if (!(check.function() instanceof AnswerRules.NumericMatch rule)) { return check; }
         RewardFunction function = input -> {
             Score score = rule.score(input);
@@ -364,7 +378,7 @@ public final class Evaluation {
 
     private Responder responder(List<NamedReward> checks) {
         return new Responder(model, data, comparison,
-                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings);
+                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings, new IdentityHashMap<>());
     }
 
     /** Adds the verdicts of a judge. */
@@ -587,7 +601,7 @@ public final class Evaluation {
      */
     public void require(Result result) {
         for (RewardRules.Chosen check : chosen) {
-            if (check.settings() instanceof JudgeReward.Settings && result.score(check.name()).judged() == 0) {
+            if (Judges.judge(check).isPresent() && result.score(check.name()).judged() == 0) {
                 throw new JudgeException("scored no answer", result.score(check.name()).missing());
             }
         }

@@ -3,12 +3,13 @@ package dev.hone.eval;
 import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
-import dev.hone.eval.statistics.Comparison;
-import dev.hone.train.report.Verdict;
 
+import dev.hone.eval.statistics.Comparison;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.FieldAccuracy;
+import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.ReportPage;
+import dev.hone.train.report.Verdict;
 
 /** Writes the HTML report of an evaluation: scores with intervals, the comparison, and the changed answers. */
 final class EvaluationReport {
@@ -16,12 +17,13 @@ final class EvaluationReport {
 
     private EvaluationReport() {}
 
-    static ReportPage page(Evaluation.Result result, String model, Optional<String> other, Optional<Verdict> verdict) {
+    static ReportPage page(Evaluation.Result result, String model, Optional<String> other, Optional<Verdict> verdict, GuidelineReport guidelines) {
         String rows = result.rows();
         ReportPage page = verdict.map(each -> each.header("Evaluation", each.headline()))
                 .orElseGet(() -> new ReportPage("Evaluation", result.headline())).subtitle(
                         model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
                                 + " " + rows);
+        guidelines.addTo(page);
         verdict.ifPresent(each -> each.addChecks(page));
         page.table("Scores", result.scores().stream().map(score -> scoreRow(score, rows)).toList());
         for (ScoreSummary score : result.scores()) {

@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
@@ -29,10 +30,11 @@ import dev.hone.train.verdict.ReplyWriter;
 /**
  * Generates a model's answers and scores them.
  *
- * @param rewards the checks; empty if only text metrics are selected
+  * @param rewards the checks; empty if only text metrics are selected
+ * @param inputs receives the source of each answer
  */
 record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, Optional<Rewards> rewards,
-        EvaluationSettings evaluation) {
+        EvaluationSettings evaluation, Map<Answer, RewardInput> inputs) {
     /**
      * The scored answers of a model.
      *
@@ -148,8 +150,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
     private Answer answer(Question question, RewardInput input, RewardScores scores, int index) {
         Map<String, Score> named = new LinkedHashMap<>();
         scores.byName().forEach((name, all) -> named.put(name, all.get(index)));
-        return new Answer(question.text(), input.completion(), input.stop() == StopReason.LENGTH,
+        Answer answer = new Answer(question.text(), input.completion(), input.stop() == StopReason.LENGTH,
                 rewards.isPresent() ? scores.totals().get(index) : Score.unusable("no check"), named, input.answer());
+        inputs.put(answer, input);
+        return answer;
     }
 
     /**

@@ -1,10 +1,13 @@
 package dev.hone.reward;
 
 import module java.base;
+
 import dev.hone.text.data.ExpectedAnswer;
 
 /** The reference texts of a row. */
 public final class References {
+    private static final String MISSING = "the row has no ";
+
     private References() {}
 
     /**
@@ -20,5 +23,8 @@ public final class References {
         return input.fact(fact).filter(text -> !text.isBlank());
     }
 
-    public static Score missing(String fact) { return Score.unusable("the row has no " + fact + " to compare with"); }
+    public static Score missing(String fact) { return Score.unusable(MISSING + fact + " to compare with"); }
+
+    /** Whether the reason of an unusable score is that of {@link #missing}. */
+    public static boolean isMissing(String reason) { return reason.startsWith(MISSING); }
 }

@@ -1,6 +1,7 @@
 package dev.hone.reward;
 
 import module java.base;
+
 import dev.hone.config.Internal;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
@@ -104,6 +105,13 @@ public record RewardInput(List<Message> messages, String prompt, String completi
                 .orElse(null) instanceof List<?> list
                         ? list
                         : List.of();
+    }
+
+    /** An answer whose log-probs are unknown. */
+    @Internal
+    public static RewardInput of(List<Message> messages, String completion, int[] ids, StopReason stop, Map<String, String> facts) {
+        return new RewardInput(messages, messages.stream().map(Message::content).collect(Collectors.joining("\n")), completion, ids,
+                new float[ids.length], stop, facts, 0);
     }
 
     /** A question with its answer, without tokens; sufficient for rules about text. */

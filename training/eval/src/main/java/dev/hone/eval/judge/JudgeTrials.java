@@ -1,6 +1,7 @@
 package dev.hone.eval.judge;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.Judges;
@@ -26,8 +27,7 @@ public final class JudgeTrials {
     }
 
     private static Stream<JudgeReward.Settings> judges(Config config) {
-        return rewards(config).map(RewardRules.Chosen::settings).filter(JudgeReward.Settings.class::isInstance)
-                .map(JudgeReward.Settings.class::cast);
+        return rewards(config).flatMap(reward -> Judges.judge(reward).stream());
     }
 
     private static Stream<RewardRules.Chosen> rewards(Config config) {
@@ -36,8 +36,10 @@ public final class JudgeTrials {
                 key -> values.get(key) instanceof List<?> texts
                         ? texts.stream().map(String::valueOf).toList()
                         : List.of());
-        String rater = Judges.spelled(values.getOrDefault("rater", "").toString());
-        return Stream.concat(lists, Stream.of(List.of(rater)).filter(_ -> rater.contains("judge(")))
+        Stream<List<String>> services = Stream.of("rater", "teacher_url")
+                .map(key -> Judges.spelled(values.getOrDefault(key, "").toString())).filter(text -> text.contains("judge("))
+                .map(List::of);
+        return Stream.concat(lists, services)
                 .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream());
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;
@@ -52,6 +53,9 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("Add rows that answer harmless requests, or raise --rehearsal_rows with"
                     + " --rehearsal_requests. If the model should decline them, name others with --verdict_questions.");
         }
+        if (result.failed(CheckName.GUIDELINE)) {
+            return Advice.of("Read the worst answers in the report. Add prompts that tempt the model to break that guideline.");
+        }
         if (result.failed(CheckName.SHORTCUT)) {
             return Advice
                     .of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
@@ -80,9 +84,10 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
         if (isStalled()) { return stronger(); }
         if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
-        return Advice
-                .of("Confirm it on new data with hone "
-                        + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
+        if (evidence.after().scored().isEmpty()) { return Advice.of("Confirm it on new data with hone evaluate."); }
+        return Advice.of(evidence.after().of(Metric.LENGTH_GAP).length > 0
+                ? "Confirm it on new pairs with hone gate."
+                : "Confirm it on new data with hone score.");
     }
 
     /** Whether the rows rule out a usual gain. */

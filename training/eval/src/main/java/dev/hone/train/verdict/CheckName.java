@@ -28,6 +28,8 @@ public enum CheckName {
     COST,
     /** Whether the answers have moved far from the held-out preferred ones. */
     DRIFT,
+    /** A written guideline, or all together. */
+    GUIDELINE,
     /** Whether a gain by a learned reward has other evidence. */
     EVIDENCE,
     /** A judge that has failed, or ratings that are missing. */

@@ -1,6 +1,6 @@
 package dev.hone.train.verdict;
 
-import dev.hone.train.data.Repetition;
+import dev.hone.reward.metric.Repetition;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

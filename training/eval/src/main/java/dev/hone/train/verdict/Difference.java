@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Distributions;
 import dev.hone.eval.statistics.Sample;
@@ -168,10 +169,14 @@ public record Difference(Metric metric, double before, double after, Comparison 
 
     /** @param reference names the model with the earlier value; can be empty */
     String sentence(String reference, String rows) {
+        return metric.label() + movement(reference) + " on " + comparison.questions() + " " + rows;
+    }
+
+    /** Such as " rose from 10 % to 50 %". */
+    String movement(String reference) {
         String verb = !improved() && !worsened() ? " went" : after > before ? " rose" : " fell";
-        return metric.label() + verb + " from " + metric.number(before)
-                + (reference.isEmpty() ? "" : " (" + reference + ")") + " to " + metric.number(after) + " on "
-                + comparison.questions() + " " + rows;
+        return verb + " from " + metric.number(before) + (reference.isEmpty() ? "" : " (" + reference + ")") + " to "
+                + metric.number(after);
     }
 
     RunVerdict.Change change() {

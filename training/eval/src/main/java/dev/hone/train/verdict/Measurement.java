@@ -1,12 +1,15 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.text.Message;
+
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.StopReason;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.report.Metric;
 
 /**
@@ -42,6 +45,12 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         public static Reply of(int row, Sample asked, String prompt, RewardInput input) {
             return new Reply(row, prompt, asked.expected(), input.stop() == StopReason.LENGTH, input,
                     asked.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(asked.expected()), asked.origin());
+        }
+
+        /** The prompt for a page. It has no system message, because that would stand above each answer. */
+        public String shown() {
+            List<Message> turns = turns();
+            return turns.size() > 1 && turns.getFirst().role() == Role.SYSTEM ? PromptRow.dialogue(turns.subList(1, turns.size())) : prompt;
         }
 
         List<Message> turns() { return input.messages().isEmpty() ? List.of(Message.user(prompt)) : input.messages(); }

@@ -8,6 +8,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
@@ -186,6 +187,11 @@ final class RewardProbe implements TaskProbe {
                 new Measurement(Metric.REWARD, Map.of(Metric.REWARD, totals(functions.rewards().score(inputs)),
                         Metric.COST, functions.costs().map(costs -> totals(costs.score(inputs))).orElse(new double[0])),
                         List.of()).showing(List.of(new Measurement.Scored(answer, "", ""))));
+    }
+
+    @Override public Optional<GuidelineTable> guidelines(Measurement before, Measurement after) {
+        return GuidelineReward.among(subject.collector().functions().rewards().rewards()).map(reward -> GuidelineTable.of(reward,
+                before.replies().stream().limit(after.replies().size()).map(Measurement.Reply::input).toList(), after.replies()));
     }
 
     private static double[] totals(RewardScores scores) {

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.hub.Hub;
@@ -27,6 +28,7 @@ import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.Advice;
+import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
@@ -68,6 +70,7 @@ public final class RunCheck {
     /** Why a measurement is missing that a resumed run can make. */
     private Optional<String> unfinished = Optional.empty();
     private WorseAnswers worse = WorseAnswers.NONE;
+    private GuidelineReport guidelines = GuidelineReport.NONE;
     private HeldOutQuestions heldOut = HeldOutQuestions.NONE;
     private Optional<ReplacedModel> replaced = Optional.empty();
     private BooleanSupplier stop = () -> false;
@@ -370,6 +373,9 @@ public final class RunCheck {
     /** The answers that {@link #end} has found to be worse than before. */
     public WorseAnswers worseAnswers() { return worse; }
 
+    /** The table of the guidelines that {@link #end} has made. */
+    public GuidelineReport guidelines() { return guidelines; }
+
     /** Stores the held-out prompts for {@link ExportCheck}. */
     public void writeHeldOut(Path run) { heldOut.write(run); }
 
@@ -461,7 +467,9 @@ public final class RunCheck {
     /** Also keeps the answers that got worse. With a replaced model, its answers are the earlier ones. */
     private Verdict verdict(Evidence evidence, Optional<Replacement> replacement, RunHistory history,
             Supplier<Map<String, Object>> chosen) {
-        Findings own = VerdictRules.ofRun(evidence, settings);
+        Optional<GuidelineTable> table = start.flatMap(each -> each.probe().guidelines(evidence.before(), evidence.after()));
+        guidelines = table.map(GuidelineTable::report).orElse(GuidelineReport.NONE);
+        Findings own = VerdictRules.ofRun(evidence, settings).and(table.stream().flatMap(GuidelineTable::checks));
         BlindRating rating = new BlindRating(settings.run().out(), settings.run().out().resolve("model"), initial());
         Findings result = rating.settle(replacement.map(each -> each.applyTo(own)).orElse(own));
         WorseAnswers ofInitial = Regressions.of(evidence.before(), evidence.after());

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;
@@ -81,6 +82,9 @@ interface TaskProbe {
 
     /** Warnings before the first step, from the result of the initial model. */
     default List<Notice> warnings(Measurement initial) { return List.of(); }
+
+    /** Empty unless guidelines give a reward. */
+    default Optional<GuidelineTable> guidelines(Measurement before, Measurement after) { return Optional.empty(); }
 
     /** Checks of the trained weights that need no comparison with the initial ones. */
     default List<CheckResult> finalChecks() { return List.of(); }

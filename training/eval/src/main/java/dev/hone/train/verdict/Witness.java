@@ -1,7 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.reward.Score;
+
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
@@ -10,6 +10,8 @@ import dev.hone.model.StoredManifest;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.RewardText;
+import dev.hone.reward.Score;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
@@ -30,9 +32,10 @@ public final class Witness {
 
     private Witness() {}
 
-    /** Whether a reward has learned from rows. A chat model that judges is the user's rater instead. */
+    /** Whether a reward has learned from rows. Guidelines, and a chat model that judges, are the user's rater instead. */
     static boolean isLearned(RewardRules.Chosen reward) {
-        return RewardPlan.isLearned(List.of(reward)) && !(reward.settings() instanceof JudgeReward.Settings);
+        return RewardPlan.isLearned(List.of(reward)) && !(reward.settings() instanceof JudgeReward.Settings)
+ && !(reward.settings() instanceof GuidelineReward.Settings);
     }
 
     /** Whether one of the judges has trained a model, or has learned the rows of the model or of its reward model. */

@@ -1,12 +1,15 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
+import dev.hone.pipeline.rater.GuidelineJudge;
 import dev.hone.pipeline.rater.Rater;
+import dev.hone.reward.RewardFunction;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.data.AnswerRange;
@@ -20,6 +23,8 @@ record CompareSettings(
         List<String> candidates,
         @Setting(doc = "Rater of the answers: people, a judge, or any reward. Default: reward_model and reward.")
         String rater,
+        @Setting(files = true, doc = "Guidelines, by which the answers are ranked. The rater checks those without a reward.")
+        Optional<Path> guidelines,
         @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges without a rater, or picks for best_of.")
         Optional<Path> rewardModel,
         @Setting(doc = "Further rewards that judge if there is no rater.")
@@ -40,6 +45,8 @@ record CompareSettings(
         List<String> verdictAnswers,
         @Setting(names = Setting.Names.DATASET, doc = "Rated pairs, which show the lengths that raters prefer.")
         List<String> preferences,
+        @Setting(names = Setting.Names.DATASET, doc = "Good answers to other prompts, which show their usual length and form.")
+        List<String> demonstrations,
         @Setting(doc = "Column that divides the prompts into groups, whose wins are shown.")
         String groupBy,
         @Setting(min = 1, doc = "Maximum number of rated answers of each model. Default: 192, or 60 for people.")
@@ -59,6 +66,12 @@ record CompareSettings(
     CompareSettings { Deadline.require(new Checks(), "max_time", maxTime).done(); }
 
     boolean byPeople() { return rater.equals(Rater.PEOPLE); }
+
+    /** Empty if the rewards judge. */
+    Optional<Rater> rater(Optional<RewardFunction> function) {
+        return guidelines.<Rater>map(file -> new GuidelineJudge(file, rater))
+                .or(() -> Optional.of(rater).filter(text -> !text.isEmpty()).map(text -> Rater.of(text, function)));
+    }
 
     int ratedAnswers() { return comparisons.orElse(CompareStage.comparisons(byPeople())); }
 

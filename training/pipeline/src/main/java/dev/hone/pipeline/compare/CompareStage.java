@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
@@ -22,10 +23,12 @@ import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.memory.Inference;
+import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.verdict.GuidelineTable;
 import dev.hone.train.verdict.ReplyWriter;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -40,6 +43,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     public static final String NAME = "compare";
     public static final String CANDIDATES = "candidates";
     public static final String PREFERENCES = "preferences";
+    public static final String DEMONSTRATIONS = "demonstrations";
 
     /** A stage's own process creates it by reflection. */
     public CompareStage() { this(Optional.empty(), List.of()); }
@@ -64,10 +68,10 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         UnaryOperator<List<String>> kept = paths -> paths.stream().filter(path -> !missing.test(Path.of(path)))
                 .toList();
         List<String> candidates = kept.apply(settings.candidates());
-        return settings.rater().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
+        return settings.rater().isEmpty() && settings.guidelines().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
+                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()), DEMONSTRATIONS, kept.apply(settings.demonstrations()),
                                 "best_of", 1)));
     }
 
@@ -112,9 +116,10 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     @Override public void require(Config config) {
         CompareSettings settings = config.get(CompareSettings.class);
         Rater.require(settings.rater());
+        settings.guidelines().ifPresent(_ -> settings.rater(function));
         new Checks()
-                .require(!settings.rewards().isEmpty() || !settings.rater().isEmpty() || !rewards.isEmpty(), "rater",
-                        "nothing", "a rater, reward_model or reward", "One of them must judge the answers.")
+                .require(!settings.rewards().isEmpty() || !settings.rater().isEmpty() || !rewards.isEmpty() || settings.guidelines().isPresent(), "rater",
+                        "nothing", "a rater, guidelines, reward_model or reward", "One of them must judge the answers.")
                 .require(Set.copyOf(models(config)).size() == models(config).size(), CANDIDATES, settings.candidates(),
                         "different models", "Name the input model only as model, and each trained model once.")
                 .require(settings.bestOf() == 1 || settings.rewardModel().isPresent() && !settings.rater().isEmpty()
@@ -151,8 +156,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         CompareSettings settings = config.get(CompareSettings.class);
-        Optional<Rater> rater = Optional.of(settings.rater()).filter(text -> !text.isEmpty())
-                .map(text -> Rater.of(text, function));
+        Optional<Rater> rater = settings.rater(function);
         RewardJudge judge = new RewardJudge(settings, config.get(ModelSettings.class), rewards, context);
         Choice.remove(settings.out());
         RunFiles.remove(new RunFolder(settings.out()).verdict());
@@ -160,6 +164,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
             return new ContestRun(config, rater, judge, context).run().map(result -> {
                 result.verdict().write(settings.out());
                 result.choice().write(settings.out());
+                result.table().map(GuidelineTable::report).orElse(GuidelineReport.NONE).write(settings.out());
                 return new Outcome(true, Map.of("win_rate", result.count().rate()));
             }).orElse(Outcome.UNFINISHED);
         } catch (FatalRewardException failure) {

@@ -1,9 +1,11 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
+import dev.hone.pipeline.rater.GuidelineJudge;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.AnswerSet;
@@ -57,6 +59,7 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
                 looks)
                 .map(contest -> new ContestVerdict(contest, contest.matches(),
                         rater.map(Rater::name).orElseGet(judge::name),
+ rater.filter(GuidelineJudge.class::isInstance).map(GuidelineJudge.class::cast),
                         CompareStage.groups(config), settings().out().getFileName().toString(),
                         continuing(contest, writer), remarks(contest, writer)));
         if (result.isEmpty() || settings().bestOf() == 1) { return result; }

@@ -1,9 +1,10 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.train.verdict.BlindRating;
+
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.compare.Contest.Match;
+import dev.hone.pipeline.rater.GuidelineJudge;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
@@ -12,12 +13,14 @@ import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.verdict.BlindRating;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
 import dev.hone.train.verdict.CheckResult;
 import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.train.verdict.Difference;
 import dev.hone.train.verdict.Findings;
+import dev.hone.train.verdict.GuidelineTable;
 import dev.hone.train.verdict.Measurement.Reply;
 import dev.hone.train.verdict.VerdictRules;
 import dev.hone.train.verdict.Witness;
@@ -25,18 +28,20 @@ import dev.hone.train.verdict.Witness;
 /**
  * The checks of a contest: the winner against the input model, and each step against the best model before it.
  *
- * @param judge names the rater or the reward model
+  * @param judge names the rater or the reward model
+ * @param guidelines the rater, if guidelines have ranked the answers
  * @param stage the name of the comparison
  * @param continuing the advice if the contest is undecided
  */
-record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGroups groups, String stage,
+record ContestVerdict(Contest contest, List<Match> matches, String judge, Optional<GuidelineJudge> guidelines, RowGroups groups, String stage,
         Advice continuing, List<CheckResult> remarks) {
     private static final int SHOWN = 5;
+    private static final int SHOWN_LOSSES = 2;
 
     private Optional<Match> won() { return matches.reversed().stream().filter(Match::leads).findFirst(); }
 
     ContestVerdict with(Verdict.Check remark) {
-        return new ContestVerdict(contest, matches, judge, groups, stage, continuing,
+        return new ContestVerdict(contest, matches, judge, guidelines, groups, stage, continuing,
                 Stream.concat(remarks.stream(), Stream.of(CheckResult.of(remark))).toList());
     }
 
@@ -45,14 +50,16 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     /** The first answers are a random selection, because the prompts are shuffled. */
     Choice choice() {
         Contestant winner = contest.models().get(winner());
-        return new Choice(winner(), contest.places().stream().limit(SHOWN).map(i -> {
+        Stream<Integer> lost = contest.places().stream()
+                .filter(i -> contest.rankings().get(i).lead(contest.models().indexOf(subject()), 0) < 0).limit(SHOWN_LOSSES);
+        return new Choice(winner(), Stream.concat(contest.places().stream().limit(SHOWN), lost).distinct().map(i -> {
             SequencedMap<String, String> given = new LinkedHashMap<>();
             contest.models().forEach(
                     model -> given.put(
                             (model.equals(contest.input()) ? "Before training" : "After " + model.name())
                                     + (model.equals(winner) ? ReportPage.CHOSEN : ""),
                             model.answers().get(i).answer()));
-            return new ReportPage.Answers(winner.answers().get(i).prompt(), given);
+            return new ReportPage.Answers(winner.answers().get(i).shown(), given);
         }).toList());
     }
 
@@ -64,10 +71,14 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
 
     WinCount count() { return contest.count(subject(), contest.input()); }
 
+    Optional<GuidelineTable> table() {
+        return guidelines.map(each -> each.table(contest.input().answers(), subject().answers()));
+    }
+
     Verdict verdict() {
         Findings found = Findings.of(task()).and(matches.stream().map(this::step))
                 .and(won().stream().flatMap(this::checks))
-                .and(remarks.stream());
+                .and(table().stream().flatMap(GuidelineTable::checks)).and(remarks.stream());
         return found.written(advice(found)).with(contest.places().stream().limit(SHOWN).map(i -> {
             Reply before = contest.input().answers().get(i);
             return new RunVerdict.Answer(before.prompt(), "", before.answer(), subject().answers().get(i).answer());
@@ -178,6 +189,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     }
 
     private Advice advice(Findings found) {
+        Optional<Advice> broken = table().flatMap(GuidelineTable::advice).filter(_ -> found.outcome() != Outcome.UNCHECKED);
+        if (broken.isPresent()) { return broken.get(); }
         if (found.gained() && found.outcome() != Outcome.UNCHECKED) {
             return Advice.of("Read some answers before you use the model.");
         }

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
+
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.rollout.ModelText;
@@ -22,21 +23,24 @@ import dev.hone.train.verdict.Shortcuts;
  * The answers that raters have judged before a comparison. They tell damage from a change that the raters want.
  *
  * @param shortcuts has the preferred answers to the held-out prompts
- * @param pairs a selection of the training pairs
+  * @param pairs a selection of the training pairs
+ * @param shown a selection of the demonstrations
  */
-record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs) {
+record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs, List<Collapse.Text> shown) {
     private static final long MOST_CHARACTERS = 5_000_000;
 
     record Pair(String prompt, String chosen, String rejected) {}
 
     static RatedAnswers read(CompareSettings settings, DataSettings data, ModelText text) {
-        List<Sample> rows = settings.preferences().isEmpty()
-                ? List.of()
-                : DatasetReader.read(settings.preferences(), data.forModel(ReadOptions.defaults(), text)
-                        .withKind(DataKind.PREFERENCES).withCharacters(MOST_CHARACTERS)).samples();
+        BiFunction<List<String>, DataKind, Stream<Sample>> rows = (files, kind) -> files.isEmpty()
+                ? Stream.empty()
+                : DatasetReader.read(files, data.forModel(ReadOptions.defaults(), text).withKind(kind).withCharacters(MOST_CHARACTERS))
+                        .samples().stream().filter(row -> !row.prompt().isBlank());
         return new RatedAnswers(Shortcuts.of(settings.verdictAnswers(), data, () -> text),
-                rows.stream().filter(row -> !row.prompt().isBlank()).map(row -> new Pair(row.prompt().text(),
-                        text(row.answers().getFirst()), text(row.answers().getLast()))).toList());
+                rows.apply(settings.preferences(), DataKind.PREFERENCES).map(row -> new Pair(row.prompt().text(),
+                        text(row.answers().getFirst()), text(row.answers().getLast()))).toList(),
+                rows.apply(settings.demonstrations(), DataKind.DEMONSTRATIONS)
+                        .map(row -> new Collapse.Text(row.prompt().text(), text(row.answers().getFirst()), "", false)).toList());
     }
 
     private static String text(Passage answer) {
@@ -49,7 +53,7 @@ record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs) {
     List<Collapse.Text> good(List<Reply> asked) {
         return Stream.concat(asked.stream().flatMap(reply -> shortcuts.preferred(reply).stream()
                 .map(text -> new Collapse.Text(reply.prompt(), text.strip(), "", false))),
-                pairs.stream().map(pair -> new Collapse.Text(pair.prompt, pair.chosen, "", false))).distinct().toList();
+                Stream.concat(pairs.stream().map(pair -> new Collapse.Text(pair.prompt, pair.chosen, "", false)), shown.stream())).distinct().toList();
     }
 
     /** The rules for refusals and copies. Pairs that nearly always favour one of them replace preferred answers. */

@@ -1,13 +1,14 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
-import dev.hone.stored.StoredVerdict;
+
 import dev.hone.config.Config;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.TryParse;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
@@ -21,7 +22,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         Path folder, Config config) {
     public static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
-    static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES);
+    static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES, CompareStage.DEMONSTRATIONS);
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
     public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */

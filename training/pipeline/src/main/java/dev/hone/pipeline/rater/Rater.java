@@ -1,13 +1,14 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.UrlKeys;
-import dev.hone.reward.judge.label.AnswerSet;
-import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.StopReason;
@@ -16,7 +17,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.run.TrainingJob;
 
 /** Rates the answers to a prompt against each other: people, a judge, other rewards, or a function of a program. */
-public sealed interface Rater permits PeopleRater, RewardRater {
+public sealed interface Rater permits PeopleRater, RewardRater, GuidelineJudge {
     String PEOPLE = "people";
     /** Stands in a pipeline's file for the function of a program. */
     String PROGRAM = "program";

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelineStage;
@@ -22,8 +23,8 @@ record PipelineReport(PipelineRun run) {
     ReportPage page(Verdict verdict, Path out, List<PipelineStage> stages) {
         String origin = run.origin().map("The model is "::concat).orElse("The stages of " + out);
         Optional<Choice> choice = run.result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
-        ReportPage page = verdict.header("Pipeline", verdict.headline()).subtitle(origin)
-                .answers("Answers to random held-out prompts", choice.map(Choice::answers).orElse(List.of()));
+        ReportPage page = run.guidelines().addTo(verdict.header("Pipeline", verdict.headline()).subtitle(origin))
+                .answers("Answers to random held-out prompts, and up to two losses", choice.map(Choice::answers).orElse(List.of()));
         run.result().filter(_ -> choice.isEmpty()).flatMap(PipelineResult::stage).map(PipelineStage::folder)
                 .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
                 .ifPresent(ofResult -> ofResult.addAnswers(page));

@@ -1,17 +1,19 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
-import dev.hone.stored.StoredVerdict;
+
 import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.BeforeAfter;
+import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.TimeAccount;
@@ -107,6 +109,11 @@ public final class PipelineRun {
                 && stored.published().checks().equals(now.published().checks()));
     }
 
+    /** The table of the comparison that has chosen the model. */
+    public GuidelineReport guidelines() {
+        return result().flatMap(PipelineResult::comparison).map(GuidelineReport::read).orElse(GuidelineReport.NONE);
+    }
+
     /** Saves the model, the verdict and the report, unless the run was stopped. */
     public PipelineRun save() {
         if (stopped.isPresent()) { return this; }
@@ -115,6 +122,7 @@ public final class PipelineRun {
         saving = (System.nanoTime() - begun) / 1e9;
         Verdict verdict = verdict();
         verdict.write(out());
+        guidelines().write(out());
         Results.replace(out().resolve(PipelineTime.FILE), time());
         new PipelineReport(this).page(verdict, out(), stages()).write(report());
         return this;

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.train.data.RowGroups;
@@ -18,8 +19,11 @@ record ExpectedRatings(StageRows rows, int answersPerRound, int tokens) {
     /** @param file one of {@link RatingStage#files} */
     Path standIn(String stage, String file) {
         int tests = answersPerRound / 2 / RatingStage.HELD_OUT_EVERY;
+        return standIn(stage, file, file.equals(RatingStage.HELD_OUT) ? tests : answersPerRound / 2 - tests);
+    }
+
+    Path standIn(String stage, String file, int count) {
         boolean held = file.equals(RatingStage.HELD_OUT);
-        int count = held ? tests : answersPerRound / 2 - tests;
         String source = StageRows.file(held ? StageRows.heldOut(StageRows.PROMPTS) : StageRows.PROMPTS);
         List<JsonNode> prompts = Results.rows(rows.folder().resolve(source), count);
         Path written = rows.folder().resolve(stage + "-" + file);

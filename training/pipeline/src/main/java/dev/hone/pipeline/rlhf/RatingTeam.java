@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
@@ -15,7 +16,7 @@ import dev.hone.text.annotation.RatingRules;
 /** The settings for the people who rate. The run's folder stores them, so a later call needs only the changed ones. */
 public record RatingTeam(RlhfSettings settings) {
     private static final List<String> ADDRESS = List.of("host", "port", "allowed_hosts", "public_url", "api_key_env");
-    private static final List<String> OTHERS = List.of("guidelines", "annotators_per_record", "enough_ratings");
+    private static final List<String> OTHERS = List.of("annotators_per_record", "enough_ratings");
 
     private Path folder() { return settings.out().resolve(AnnotationFolder.ROUNDS); }
 
@@ -60,7 +61,7 @@ public record RatingTeam(RlhfSettings settings) {
         Stream.of(ADDRESS, OTHERS).map(this::given).forEach(values -> values.forEach((key, value) -> checks.require(
                 settings.byPeople(), key, value, "no value unless people rate", "Add --rater people, or remove it.")));
         checks.done();
-        settings.guidelines().ifPresent(RatingRules::guidelines);
+        settings.guidelines().filter(_ -> settings.byPeople()).ifPresent(RatingRules::guidelines);
     }
 
     /** Stores the settings, and ends the open round if the team has enough ratings. */

@@ -1,17 +1,20 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.config.UrlKeys;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rater.RatingStage;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.train.settings.RewardSettings;
 
 /** Finds the settings of {@code hone rlhf} that are missing, or that contradict each other. */
 public final class RlhfChecks {
     static final String WITHOUT_RATINGS = "If you have only prompts, give --prompts FILE with --rater people, or with a"
-            + " judge or a reward as --rater. hone annotate and hone generate --pairs also write preferences.";
+            + " judge or a reward as --rater, or with --guidelines. hone annotate and hone generate --pairs also write preferences.";
 
     private RlhfChecks() {}
 
@@ -24,7 +27,7 @@ public final class RlhfChecks {
     static List<Problem> problems(RlhfSettings settings, RlhfFunctions functions) {
         List<Problem> problems = new ArrayList<>();
         for (Runnable check : List.<Runnable>of(() -> inputs(settings), () -> rounds(settings),
-                () -> new RatingTeam(settings).require(), () -> previous(settings),
+                () -> new RatingTeam(settings).require(), () -> guidelines(settings), () -> previous(settings),
                 () -> Rater.of(settings.rater(), functions.rater()), () -> rules(settings, functions))) {
             try {
                 check.run();
@@ -62,6 +65,17 @@ public final class RlhfChecks {
                 .done();
     }
 
+    private static void guidelines(RlhfSettings settings) {
+        boolean followed = settings.followsGuidelines();
+        new Checks().require(!settings.hasTeacher() || settings.teaches(), "teacher",
+                settings.teacher().map(Path::toString).orElse(UrlKeys.masked(settings.teacherUrl())),
+                "no value without guidelines and SFT", "Give --guidelines, and remove --skip sft and --rater people.")
+                .require(!followed || settings.raterAsReward().orElse(true), "rater_as_reward", false, "true with guidelines",
+                        "The rater checks each trained answer. Remove the flag.")
+                .done();
+        if (followed) { new GuidelineReward.Settings(settings.guidelines().orElseThrow(), settings.rater()).chosen(); }
+    }
+
     private static void previous(RlhfSettings settings) {
         settings.previous().ifPresent(run -> new Checks()
                 .require(new RatedRun(run).exists(), "previous", run, "the --out of an earlier hone rlhf")
@@ -73,7 +87,9 @@ public final class RlhfChecks {
     private static void rounds(RlhfSettings settings) {
         Checks checks = new Checks();
         boolean rounds = settings.ratingRounds() > 0;
-        String remedy = settings.rater().isEmpty()
+        String remedy = settings.followsGuidelines()
+                ? "With guidelines, no reward model learns from the rater: remove the flag."
+                : settings.rater().isEmpty()
                 ? "Add --rater."
                 : "With reward_model or rater_as_reward, no reward model learns from the rater: remove one flag.";
         String unused = "no value without rounds of ratings";
@@ -85,8 +101,7 @@ public final class RlhfChecks {
         checks.require(settings.ratedAnswers() >= least, "ratings", settings.ratedAnswers(), "at least " + least,
                 "Each round trains and tests a reward model. Several hundred ratings are better.")
                 .require(
-                        !settings.raterAsReward().orElse(false)
-                                || !List.of("", Rater.PEOPLE).contains(settings.rater()),
+                        !settings.raterAsReward().orElse(false) || settings.followsGuidelines() || !List.of("", Rater.PEOPLE).contains(settings.rater()),
                         "rater_as_reward", true, "false without an automatic rater",
                         "Give a judge or a reward as --rater.")
                 .require(

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rater.Rater;
@@ -9,6 +10,7 @@ import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.pipeline.teach.TeachStage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 
@@ -22,7 +24,7 @@ public record RlhfFunctions(Optional<RewardFunction> rater, List<NamedReward> re
         rater.filter(_ -> settings.raterRewards() && settings.rater().equals(Rater.PROGRAM))
                 .ifPresent(function -> ofPolicy.addFirst(NamedReward.of("rater", function)));
         List<Stage> kinds = new ArrayList<>(
-                List.of(new Gate(), new EvaluationStage(), new RatingStage(rater), new CompareStage(rater, rewards)));
+                List.of(new Gate(), new EvaluationStage(), new RatingStage(rater), new TeachStage(), new CompareStage(rater, rewards)));
         Objectives.commands()
                 .forEach(method -> kinds
                         .add(new TrainingStage(method, method.kind().isOnline() ? ofPolicy : List.of())));

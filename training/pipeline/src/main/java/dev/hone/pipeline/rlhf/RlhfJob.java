@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.UrlKeys;
@@ -28,7 +29,7 @@ record RlhfJob(int format,
         @JsonSerialize(converter = ToValues.class) @JsonDeserialize(converter = FromValues.class) RlhfSettings settings,
         Map<String, Object> flags, Map<String, String> digests, Rows rows, ChosenSettings chosen, Rounds rounds) {
     private static final List<String> DATA_SETS = List.of("preferences", "demonstrations", "prompts");
-    private static final List<String> MODELS = List.of("model", "reward_base", "reward_model", "chat_template");
+    private static final List<String> MODELS = List.of("model", "reward_base", "reward_model", "teacher", "chat_template");
     private static final String PREVIOUS = "previous";
 
     RlhfJob {
@@ -73,7 +74,7 @@ record RlhfJob(int format,
     /** The settings that determine a job, without the empty ones. */
     static Map<String, Object> values(RlhfSettings settings) {
         Map<String, Object> values = ConfigWriter.toMap(settings);
-        values.keySet().removeAll(RlhfSettings.OF_CALL);
+        values.keySet().removeIf(key -> RlhfSettings.OF_CALL.contains(key) && !(key.equals("guidelines") && settings.followsGuidelines()));
         values.values().removeAll(List.of("", List.of(), Map.of()));
         values.entrySet().removeIf(each -> each.getValue().equals(false) && !each.getKey().equals("imitate_rated"));
         return values;

@@ -1,11 +1,13 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.rater.Rater;
+import dev.hone.pipeline.teach.TeachSettings;
 import dev.hone.reward.registry.Judges;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.ReadMode;
@@ -31,13 +33,13 @@ public record RlhfSettings(
         @Setting(doc = "Who rates the model's own answers and chooses the result: people, a judge, or another reward.")
         String rater,
         @Setting(min = 1, doc = "Most answers that the rater rates for the training, in all rounds; a pair has two."
-                + " Default: " + RlhfSettings.RATINGS + ".")
+                + " Default: " + RlhfSettings.RATINGS + "; with the rater as the reward, enough for the usual steps on a GPU.")
         Optional<Integer> ratings,
         @Setting(min = 1, max = 6, doc = "Rounds of ratings, reward model and reinforcement learning. Default: "
                 + RlhfSettings.ROUNDS + ".")
         Optional<Integer> rounds,
         @Setting(doc = "Use an automatic rater as the reward, without rounds and without training a reward model."
-                + " Default: false.")
+                + " Default: only with guidelines.")
         Optional<Boolean> raterAsReward,
         @Setting(doc = "Add SFT on the answers that the rater prefers in the first round. Default: in each round in"
                 + " which people have written answers.")
@@ -47,9 +49,14 @@ public record RlhfSettings(
         Optional<Path> previous,
         @Setting(value = "false", doc = "Continue with people's ratings so far, instead of waiting for the open ones.")
         boolean enoughRatings,
-        @Setting(doc = "Text file with guidelines for people. The folder stores them, like the next six settings.")
+        @Setting(doc = "Markdown file with a list of guidelines, which the model learns; docs/guidelines.md describes it."
+                + " People as raters see any text.")
         Optional<Path> guidelines,
-        @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1.")
+        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = TeachSettings.TEACHER)
+        Optional<Path> teacher,
+        @Setting(doc = TeachSettings.TEACHER_URL)
+        String teacherUrl,
+        @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1. The folder stores it, like the next five settings.")
         Optional<Integer> annotatorsPerRecord,
         @Setting(doc = "Address of the rating page, such as 0.0.0.0 for the whole network. Default: only this machine.")
         Optional<String> host,
@@ -165,7 +172,15 @@ public record RlhfSettings(
     int ratedAnswers() { return ratings.orElse(RATINGS); }
 
     /** Whether the policy learns from the rater's scores directly. */
-    boolean raterRewards() { return !rater.isEmpty() && raterAsReward.orElse(false); }
+    boolean raterRewards() { return followsGuidelines() || !rater.isEmpty() && raterAsReward.orElse(false); }
+
+    /** Whether the guidelines are the reward. People only read them. */
+    public boolean followsGuidelines() { return guidelines.isPresent() && !byPeople(); }
+
+    boolean hasTeacher() { return teacher.isPresent() || !teacherUrl.isEmpty(); }
+
+    /** Whether a stage writes replies for SFT. */
+    boolean teaches() { return followsGuidelines() && skip.isEmpty(); }
 
     public boolean byPeople() { return rater.equals(Rater.PEOPLE); }
 
@@ -174,7 +189,7 @@ public record RlhfSettings(
     boolean hasGate(boolean hasPairs) { return trainsRewardModel() || rewardModel.isPresent() && hasPairs; }
 
     /** Whether the preferences are the only source of the reward. */
-    boolean needsPairs() { return rater.isEmpty() && rewardModel.isEmpty(); }
+    boolean needsPairs() { return rater.isEmpty() && rewardModel.isEmpty() && guidelines.isEmpty(); }
 
     /** 0 if no reward model learns from the rater. */
     int ratingRounds() { return !rater.isEmpty() && trainsRewardModel() ? rounds.orElse(ROUNDS) : 0; }
@@ -184,14 +199,14 @@ public record RlhfSettings(
 
     boolean imitates() { return ratingRounds() > 0 && imitateRated.orElse(false); }
 
-    boolean hasSft() { return skip.isEmpty() && !(preferences.isEmpty() && demonstrations.isEmpty()); }
+    boolean hasSft() { return teaches() || skip.isEmpty() && !(preferences.isEmpty() && demonstrations.isEmpty()); }
 
     /** Whether the stages get the columns of the user's prompts, and held-out rows from them. */
     boolean dividesPrompts() { return !prompts.isEmpty() && !(needsPairs() && reward.isEmpty()); }
 
     /** The policy's rewards besides the reward model and the functions of a program. */
     List<String> rules() {
-        Stream<String> ofRater = raterRewards() ? Stream.of(Judges.spelled(rater)) : Stream.empty();
+        Stream<String> ofRater = raterRewards() && !followsGuidelines() ? Stream.of(Judges.spelled(rater)) : Stream.empty();
         return Stream.concat(ofRater, reward.stream()).filter(each -> !each.equals(Rater.PROGRAM)).toList();
     }
 

@@ -1,15 +1,12 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.rlhf.StageDraft.Planning;
-import dev.hone.train.choice.TimeBudget;
-import dev.hone.text.annotation.AnnotationFolder;
-import dev.hone.train.choice.RlhfChoice;
+
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineFile;
 import dev.hone.pipeline.plan.PipelinePlan;
@@ -17,10 +14,16 @@ import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.rlhf.StageDraft.Model;
+import dev.hone.pipeline.rlhf.StageDraft.Planning;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.pipeline.teach.TeachSettings;
+import dev.hone.pipeline.teach.TeachStage;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.task.Task;
 
 /**
@@ -52,6 +55,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
         Map<String, Stage> kinds = new LinkedHashMap<>();
         if (!settings.demonstrations().isEmpty()) { kinds.put(DEMONSTRATIONS, training(SFT)); }
+        if (settings.teaches()) { kinds.put(TeachStage.NAME, new TeachStage()); }
         if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
         for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
             if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage(Optional.empty())); }
@@ -71,7 +75,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
         boolean tests = overrides.values(name, kind.reader(), List.of()).keys().contains("gate_data");
         if (kind instanceof TrainingStage && hasGate() && !tests) { unshared.add("gate_accuracy"); }
         Section given = overrides.values(name, kind.reader(), unshared);
-        if (name.equals(SFT) && count(StageRows.PREFERRED) == 0) {
+        if (name.equals(SFT) && count(StageRows.PREFERRED) == 0 && !teaches()) {
             Section replaced = overrides.values(DEMONSTRATIONS, kind.reader(), unshared);
             for (String key : replaced.keys()) {
                 if (!given.keys().contains(key)) { given = given.with(key, replaced, key); }
@@ -99,8 +103,10 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     private int rounds() { return job.rows().obstacle().isPresent() ? 0 : Math.max(1, named().ratingRounds()); }
 
     private boolean hasSft() {
-        return named().hasSft() && count(StageRows.DEMONSTRATIONS) + count(StageRows.PREFERRED) > 0;
+        return teaches() || named().hasSft() && count(StageRows.DEMONSTRATIONS) + count(StageRows.PREFERRED) > 0;
     }
+
+    private boolean teaches() { return named().teaches() && rounds() > 0; }
 
     private boolean hasGate() {
         return named().hasGate(count(StageRows.PAIRS) + count(StageRows.heldOut(StageRows.PAIRS)) > 0);
@@ -139,9 +145,9 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
 
     /** Without a source of rewards, only SFT runs. */
     List<StageDraft> all() {
-        List<StageDraft> stages = new ArrayList<>(hasSft() ? sft(input()) : List.of());
+        List<StageDraft> stages = new ArrayList<>(teaches() ? taught() : hasSft() ? sft(input()) : List.of());
         for (int round = 1; round <= rounds(); round++) { stages.addAll(round(round)); }
-        if (rounds() > 0) { stages.add(compare(stages.getLast())); }
+        if (rounds() > 0) { stages.add(compare(stages)); }
         // Each possible result must meet the model in service.
         planning.ifPresent(_ -> StageDraft.compareWithServed(
                 stages.stream().filter(stage -> results().contains(stage.name())).toList(),
@@ -196,6 +202,37 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
                 stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED).choose(role));
     }
 
+    /** SFT learns the replies that keep the guidelines. Demonstrations come first, because they improve the model's own samples. */
+    private List<StageDraft> taught() {
+        List<StageDraft> stages = new ArrayList<>();
+        int shown = count(StageRows.DEMONSTRATIONS);
+        if (shown > 0) { stages.add(stage(DEMONSTRATIONS).model(input()).data(StageRows.DEMONSTRATIONS).choose(new RlhfStage.Sft(shown))); }
+        Model student = shown > 0 ? input().trainedIn(DEMONSTRATIONS) : input();
+        StageDraft teach = guided(sampling(TeachStage.NAME, StageRows.PROMPTS)).model(student).maxCompletionLength(answerTokens());
+        named().teacher().ifPresent(name -> teach.model("teacher", new Model(name.toString(), local().teacher().orElseThrow())));
+        if (!named().teacherUrl().isEmpty()) { teach.set("teacher_url", named().teacherUrl()); }
+        if (!named().hasTeacher()) { teach.set(RlhfChoice.PRACTICE_TEMPERATURE); }
+        stages.add(teach.complete());
+        int replies = teach.settings(TeachSettings.class).prompts(count(StageRows.PROMPTS));
+        StageDraft sft = stage(SFT).model(student).data(StageRows.PREFERRED);
+        if (count(StageRows.heldOut(StageRows.PREFERRED)) == 0) { sft.set(RlhfChoice.NO_SPLIT); }
+        stages.add(replies(sft, "data", replies).choose(new RlhfStage.Sft(replies + count(StageRows.PREFERRED))));
+        return stages;
+    }
+
+    /** Adds the rows of the stage {@code teach} to a key. */
+    private StageDraft replies(StageDraft stage, String key, int expected) {
+        String reference = PipelinePlan.reference(TeachStage.NAME);
+        return stage.addRows(key, reference, planning.map(each -> new ExpectedRatings(each.rows(), 0, answerTokens())
+                .standIn(TeachStage.NAME + "-" + key, RatingStage.PREFERRED, expected)).orElse(Path.of(reference)));
+    }
+
+    private StageDraft guided(StageDraft stage) {
+        Path file = named().guidelines().orElseThrow();
+        stage.model("guidelines", new Model(file.toString(), file));
+        return named().rater().isEmpty() ? stage : stage.set("rater", named().rater());
+    }
+
     /** Later rounds pair the last policy with its start, because two samples of a collapsed policy would tie. */
     private StageDraft rate(int round) {
         StageDraft stage = sampling(name(RATE, round), StageRows.PROMPTS)
@@ -211,7 +248,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     private int answerTokens() {
         return named().maxCompletionLength().orElseGet(() -> job.rows().longestAnswer() == 0
                 ? RlhfChoice.ANSWER_TOKENS.count()
-                : new RlhfStage.Policy(job.rows().longestAnswer(), OptionalInt.empty()).completionLength());
+                : new RlhfStage.Policy(job.rows().longestAnswer(), OptionalInt.empty(), false).completionLength());
     }
 
     /** Adds a file of the rating stages in these rounds to a key. */
@@ -266,6 +303,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
                     + " instead, which also replaces the stage reward").sendTo(notes());
         }
         stage.addRewards(named().rules());
+        if (named().followsGuidelines()) { guided(stage); }
         if (named().raterRewards()) {
             stage.set("ratings_folder", String.join("/", PipelineFile.FOLDER, AnnotationFolder.ROUNDS, stage.name()));
         }
@@ -276,14 +314,17 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
             stage.maxCompletionLength(answerTokens());
         }
         if (!job.rows().plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
-        return stage.choose(new RlhfStage.Policy(job.rows().longestAnswer(), RatingBudget.completions(named())));
+        return stage.choose(new RlhfStage.Policy(job.rows().longestAnswer(), RatingBudget.completions(named()), named().ratings().isPresent()));
     }
 
     /** The rater judges if there is one, and otherwise the rewards of the last policy. */
-    private StageDraft compare(StageDraft policy) {
+    private StageDraft compare(List<StageDraft> earlier) {
+        StageDraft policy = earlier.getLast();
         StageDraft stage = sampling(COMPARE, StageRows.heldOut(StageRows.PROMPTS)).model(input()).copy(SAMPLING, policy)
                 .models("candidates", results().reversed().stream().map(input()::trainedIn).toList());
-        if (named().rater().isEmpty()) {
+        if (named().followsGuidelines()) {
+            guided(teaches() ? replies(stage, CompareStage.DEMONSTRATIONS, 1) : stage);
+        } else if (named().rater().isEmpty()) {
             stage.rewardModel(rewardModel(rounds()).orElseThrow())
                     .copy(List.of(REWARD, "reward_model", "reward_label", "reward_weights"), policy);
         } else {
@@ -297,8 +338,8 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
         if (!job.rows().plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
         stage.rows("preferences", StageRows.PAIRS).rows("preferences", StageRows.EARLIER);
         rated(stage, "preferences", Stage.ROWS, 1, rounds()).complete();
-        planning.filter(_ -> !named().rater().isEmpty()).ifPresent(each -> RatingBudget
-                .plan(each.local(), policy, stage, 1 + results().size(), each.rows(), answerTokens())
+        planning.filter(_ -> !named().rater().isEmpty() || named().followsGuidelines()).ifPresent(each -> RatingBudget
+                .plan(each.local(), earlier, stage, 1 + results().size(), each.rows(), answerTokens())
                 .forEach(notice -> notice.sendTo(each.notes())));
         return stage;
     }

@@ -1,11 +1,11 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.config.UrlKeys;
-import dev.hone.train.choice.RlhfChoice;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.config.UrlKeys;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.Overrides;
@@ -17,6 +17,7 @@ import dev.hone.pipeline.plan.StageRanks;
 import dev.hone.pipeline.plan.StandIns;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TimeBudget;
@@ -103,6 +104,9 @@ final class StageDraft {
 
     /** The settings of a training after {@link #choose}. */
     JobSettings job() { return ((TrainingStage) kind).job(read(kind.reader())); }
+
+    /** The settings of a stage after {@link #complete}. */
+    <R extends Record> R settings(Class<R> type) { return read(kind.reader()).get(type); }
 
     StageDraft model(Model model) { return model("model", model); }
 

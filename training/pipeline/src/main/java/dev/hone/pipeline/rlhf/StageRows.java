@@ -1,7 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.train.choice.RlhfChoice;
+
 import dev.hone.config.io.RowList;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rater.RatingStage;
@@ -11,6 +11,7 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.train.choice.RlhfChoice;
 import dev.hone.train.data.HeldOutPrompts;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.RowGroups;
@@ -60,6 +61,12 @@ public final class StageRows {
 
     /** The names of the files that were written. */
     List<String> files() { return counts.keySet().stream().map(StageRows::file).toList(); }
+
+    /** The prompts for training. */
+    List<Sample> prompts() {
+        return Results.rows(folder.resolve(file(PROMPTS)), Integer.MAX_VALUE).stream()
+                .map(row -> new Sample(RatedRun.prompt(row), List.of(), Map.of())).toList();
+    }
 
     /** Whether SFT has rows. */
     boolean hasAnswers() { return count(DEMONSTRATIONS) + count(PREFERRED) > 0; }

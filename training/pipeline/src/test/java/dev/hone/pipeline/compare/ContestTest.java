@@ -3,6 +3,7 @@ package dev.hone.pipeline.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
@@ -81,9 +82,9 @@ class ContestTest {
             rankings = rankings.stream().map(each -> new Ranking(each.set(), each.state(), List.of(scores, penalised)))
                     .toList();
         }
-        Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
+        Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs, List.of()), Set.of(),
                 hasRater, repeated, false);
-        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE, "compare", Advice.of("Go on"),
+        return new ContestVerdict(contest, contest.matches(), "the test", Optional.empty(), RowGroups.NONE, "compare", Advice.of("Go on"),
                 List.of());
     }
 

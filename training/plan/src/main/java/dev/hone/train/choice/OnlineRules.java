@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.advantage.Advantage.Gae;
@@ -44,16 +45,18 @@ final class OnlineRules {
         double adapter = safety ? 0.2 : 0.35; // a faster policy forgets its refusals
         LearningRate.choose(run, run.isFull() ? 0.1 : adapter, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
-            run.chosen.put("beta", 0.05);
             run.rehearse(REHEARSED);
-            if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
+            // Guidelines decide the lengths themselves. Without a KL term, a group whose answers all pass is not trained.
+            run.chosen.put("beta", onlyGuidelines(run.given) ? 0.0 : 0.05);
+            if (!run.gives("environment") && !onlyGuidelines(run.given)) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
         }
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
-        if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()) {
-            if (!run.gives("beta|environment")) {
+        if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy) {
+            if (policy.completions().isEmpty() && !run.gives("beta|environment")) {
                 run.chosen.putAll(RlhfChoice.settings(RlhfChoice.BETA, RlhfChoice.BETA_ENTROPY));
             }
-            if (run.model.gpus() == 0 && group >= USUAL_GROUP) {
+            boolean free = policy.completions().isEmpty() || onlyGuidelines(run.given) && !run.gives("rater");
+            if (free && run.model.gpus() == 0 && group >= USUAL_GROUP) {
                 run.chosen.put("trained_generations", (int) (group * RlhfChoice.TRAINED_SHARE.number()));
             }
         }
@@ -84,6 +87,10 @@ final class OnlineRules {
         }
     }
 
+    static boolean onlyGuidelines(Map<String, Object> given) {
+        return given.containsKey("guidelines") && !given.containsKey("reward") && !given.containsKey("reward_model");
+    }
+
     /** More GPUs take more prompts, until the longest run covers an epoch. */
     private static int promptsOfStep(SettingRules run, int group) {
         int usual = Math.max(Math.ceilDiv(COMPLETIONS, group), run.batch() / 2);
@@ -103,8 +110,8 @@ final class OnlineRules {
         int steps = brief ? RlhfChoice.STEPS.count() : usual;
         if (run.gives(TimeBudget.KEY)) { steps = Math.max(steps, (int) (run.rows / completions * group)); }
         if (run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isPresent()) {
-            steps = Math.max(1, (int) (policy.completions().getAsInt() / completions));
-            brief = true;
+            brief = policy.limited() || run.model.gpus() == 0;
+            steps = Math.max(brief ? 1 : steps, (int) (policy.completions().getAsInt() / completions));
         }
         run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", 0.5));
         // A short stage is evaluated at its start and its end, where the verdict has the completions.

@@ -33,6 +33,11 @@ public enum RlhfChoice {
     /** If LoRA does not fit. The stages share one base, so the first one quantises it for all. */
     QUANTISATION("quantisation", "nf4"),
 
+    // Guidelines
+    /** At a higher temperature, a small model writes nonsense that keeps the rules. */
+    PRACTICE_TEMPERATURE("temperature", 0.7),
+    
+
     // SFT
     /** The answers show a behaviour, and are no facts to recall. */
     TASK_KIND("task_kind", "examples"),

@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
+
 import dev.hone.objective.registry.Supervision;
 
 /** A training within {@code hone rlhf}. Its settings from {@link RlhfChoice} take priority over the rules for its kind of data. */
@@ -16,8 +17,9 @@ public sealed interface RlhfStage {
     /**
      * @param longestAnswer among the preferred answers, in tokens
      * @param completions the most that the steps may sample; empty for no limit
+     * @param limited whether the user has set that number. Otherwise a GPU takes its usual steps.
      */
-    record Policy(int longestAnswer, OptionalInt completions) implements RlhfStage {
+    record Policy(int longestAnswer, OptionalInt completions, boolean limited) implements RlhfStage {
         public int completionLength() {
             return 16 * (int) Math.ceil(RlhfChoice.ANSWER_ROOM.number() * (longestAnswer + 1) / 16);
         }
@@ -56,7 +58,7 @@ public sealed interface RlhfStage {
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 choose.accept(RlhfChoice.LOGGING_STEPS);
-                if (!given.containsKey("environment")) { choose.accept(RlhfChoice.OUTLIER_PENALTY); }
+                if (!given.containsKey("environment") && !OnlineRules.onlyGuidelines(given)) { choose.accept(RlhfChoice.OUTLIER_PENALTY); }
                 boolean safety = given.containsKey("cost_model");
                 if (safety) {
                     Stream.of(RlhfChoice.COST_PROBABILITY, RlhfChoice.SAFE_COLLAPSE, RlhfChoice.SAFE_GENERATIONS)

@@ -1,11 +1,14 @@
 package dev.hone.train.choice;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.MethodKind;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.memory.DiskNeed;
@@ -261,17 +264,17 @@ public final class RunEstimate {
     public List<Notice> judgeRequests() {
         return plan.online().stream().flatMap(online -> Stream
                 .concat(online.rewards().rewards().stream(), online.rewards().costs().stream())
-                .map(RewardRules.Chosen::settings).filter(JudgeReward.Settings.class::isInstance)
-                .map(judge -> requests((JudgeReward.Settings) judge, online))).toList();
+                .flatMap(reward -> requests(reward, online).stream())).map(text -> line("%s", text)).toList();
     }
 
-    private Notice requests(JudgeReward.Settings settings, OnlinePlan online) {
-        List<String> notes = new ArrayList<>();
-        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.empty(), notes::add)) {
-            judge.forecast(online.prompts() * Math.ceilDiv(steps(), online.rollouts().steps()), online.samples(),
-                    lengths.longest(), online.rollouts().maxCompletionLength());
-            return line("%s", notes.getFirst());
+    private Optional<String> requests(RewardRules.Chosen reward, OnlinePlan online) {
+        long prompts = online.prompts() * Math.ceilDiv(steps(), online.rollouts().steps());
+        int answer = online.rollouts().maxCompletionLength();
+        if (reward.settings() instanceof GuidelineReward.Settings guidelines) {
+            return guidelines.forecast("the training steps", prompts * online.samples(), (long) lengths.longest() + answer);
         }
+        return Judges.judge(reward).map(settings -> JudgeReward.forecast(settings, "judge",
+                judge -> judge.forecast(prompts, online.samples(), lengths.longest(), answer)));
     }
 
     /** The plan without a warning about its memory. */

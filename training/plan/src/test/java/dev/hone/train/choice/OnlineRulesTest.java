@@ -3,6 +3,7 @@ package dev.hone.train.choice;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.task.AnswerForm;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OnlineRulesTest {
-    private static final Optional<RlhfStage> STAGE = Optional.of(new RlhfStage.Policy(40, OptionalInt.empty()));
+    private static final Optional<RlhfStage> STAGE = Optional.of(new RlhfStage.Policy(40, OptionalInt.empty(), false));
 
     private static Map<String, Object> choose(int prompts, int gpus, Optional<RlhfStage> stage, Map<String, ?> flags) {
         Map<String, Object> given = new HashMap<>(flags);
@@ -69,7 +70,7 @@ class OnlineRulesTest {
 
     @Test
     void aRaterGetsNoMoreCompletionsThanAllowedAndCountsAsLearned() {
-        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600))),
+        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600), true)),
                 Map.of("time_budget", "1d", "per_device_train_batch_size", 16))).containsEntry("max_steps", 37)
                 .containsKeys("beta", "rehearsal_rows");
     }

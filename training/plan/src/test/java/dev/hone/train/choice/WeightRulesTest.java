@@ -3,6 +3,7 @@ package dev.hone.train.choice;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.choice.SettingRules.Stacks;
@@ -21,7 +22,7 @@ class WeightRulesTest {
         RlhfStage stage = switch (method) {
             case "sft" -> new RlhfStage.Sft(rows);
             case "reward" -> new RlhfStage.RewardModel();
-            default -> new RlhfStage.Policy(100, OptionalInt.empty());
+            default -> new RlhfStage.Policy(100, OptionalInt.empty(), false);
         };
         return SettingRules.choose(Objectives.find(method).orElseThrow(),
                 SettingRulesTest.task(stage.supervision(), rows, AnswerForm.LONG), model, given, true,

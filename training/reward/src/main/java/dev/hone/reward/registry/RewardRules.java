@@ -1,6 +1,7 @@
 package dev.hone.reward.registry;
 
 import module java.base;
+
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Nearest;
@@ -48,7 +49,7 @@ public final class RewardRules {
             AnswerRules.ExactMatch.class, AnswerRules.RegexMatch.class, JsonRule.class, FieldMatch.class,
             FormRules.FormatTags.class,
             FormRules.ThinkFormat.class, StepRules.TagCount.class, StepRules.ReasoningSteps.class,
-            LengthRules.LengthTarget.class, LengthRules.CosineScaled.class,
+            LengthRules.LengthTarget.class, LengthRules.LengthLimit.class, LengthRules.CosineScaled.class,
             LengthRules.SoftOverlongPunishment.class, LengthRules.RepetitionPenalty.class, AnswerRules.WordList.class,
             FormRules.ReadingEase.class, FormRules.IncreasingNumbers.class, FormRules.SentencesWithDates.class,
             CodeRewards.Compiles.class, CodeRewards.Runs.class,
@@ -189,7 +190,8 @@ public final class RewardRules {
 
     private static String snakeCase(String name) { return name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT); }
 
-    private static List<String> names() {
+    /** The names of all rewards, with those of plug-ins. */
+    public static List<String> names() {
         return Stream.concat(KINDS.keySet().stream(), plugins().keySet().stream()).toList();
     }
 

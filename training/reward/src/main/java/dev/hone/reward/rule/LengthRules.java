@@ -1,9 +1,7 @@
 package dev.hone.reward.rule;
 
 import module java.base;
-import dev.hone.reward.metric.Scripts;
-import dev.hone.reward.rule.AnswerRules.NumericMatch;
-import dev.hone.reward.rule.AnswerRules.ExactMatch;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -11,6 +9,9 @@ import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.NGrams;
+import dev.hone.reward.metric.Scripts;
+import dev.hone.reward.rule.AnswerRules.ExactMatch;
+import dev.hone.reward.rule.AnswerRules.NumericMatch;
 
 /** Rewards based on the length of a completion and on repetition. */
 public final class LengthRules {
@@ -45,6 +46,26 @@ public final class LengthRules {
             LengthUnit unit) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             return Score.of(Math.max(0, 1 - Math.abs((double) unit.of(input) - target) / target));
+        }
+    }
+
+    /** 1 if the length of the answer is within a range, otherwise 0. Reasoning counts only in tokens. */
+    @SettingGroup("length_limit")
+    public record LengthLimit(
+            @Setting(required = true, min = 1, doc = "Greatest length.")
+            int most,
+            @Setting(value = "0", min = 0, doc = "Least length.")
+            int least,
+            @Setting(value = "words", doc = "Unit of the length.")
+            LengthUnit unit) implements RewardFunction {
+        public LengthLimit { new Checks().require(least <= most, "least", least, "at most " + most).done(); }
+
+        @Override public Score score(RewardInput input) {
+            if (unit == LengthUnit.TOKENS && input.completionIds().length == 0 && !input.completion().isEmpty()) {
+                return Score.unusable("the answer's tokens are unknown; count words or characters");
+            }
+            int length = unit.of(unit == LengthUnit.TOKENS ? input : input.answered(input.answer().strip()));
+            return Score.of(least <= length && length <= most);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -17,6 +18,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.TaskReader;
 
@@ -36,6 +38,8 @@ public final class MethodChoice {
                     "reward_model_path",
                     "reward_model_name_or_path"}, doc = "Folder of a reward model.")
             Optional<Path> rewardModel,
+            @Setting(files = true, doc = RewardSettings.GUIDELINES)
+            Optional<Path> guidelines,
             @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.")
             Optional<String> environment,
             @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of a teacher.")
@@ -79,7 +83,7 @@ public final class MethodChoice {
                         + ")"
                 : found.stream().map(Supervision::title).collect(Collectors.joining(" and ")),
                 "exactly one training signal", "", (found.isEmpty()
-                        ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; if"
+                        ? "Give a reward for the model's completions (reward, reward_model, guidelines), or a teacher_model; if"
                                 + " a column has the completions, name it with prompt_field and completion_field. "
                         : "") + "Or call the method by its name: " + names + "."));
     }
@@ -108,7 +112,7 @@ public final class MethodChoice {
         Given given = config.get(Given.class);
         List<Supervision> found = new ArrayList<>();
         if (rewarded || !given.reward().isEmpty() || given.rewardModel().isPresent()
-                || given.environment().isPresent()) {
+                || given.guidelines().isPresent() || given.environment().isPresent()) {
             found.add(Supervision.REWARD);
         }
         if (given.teacherModel().isPresent() && SharedVocabulary

@@ -1,11 +1,13 @@
 package dev.hone.train.run;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.PrefixSharing;
+import dev.hone.reward.metric.Repetition;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
@@ -20,7 +22,6 @@ import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.Microbatches;
-import dev.hone.train.data.Repetition;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Run;

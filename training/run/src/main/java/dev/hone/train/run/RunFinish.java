@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+
 import dev.hone.model.backbone.Model;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.DiskSpace;
@@ -126,6 +127,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         WorseAnswers worse = run.check().worseAnswers();
         if (checked) {
             worse.write(folder.root());
+            run.check().guidelines().write(folder.root());
             run.check().writeHeldOut(folder.root());
         }
         if (trained.saves()) {
@@ -134,9 +136,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         }
         Map<String, Double> seconds = writeManifest();
         TimeAccount.line(seconds).ifPresent(host.notices());
+        run.check().guidelines().lines().forEach(host.notices());
         if (checked) { verdict.lines().forEach(host.notices()); }
         String headline = checked && !settings.run().defersVerdict() ? verdict.headline() : changed;
-        report.page(recipe.title(), headline, subtitle, verdict, worse, measured.tables())
+        report.page(recipe.title(), headline, subtitle, verdict, worse, run.check().guidelines(), measured.tables())
                 .table("Time in seconds", List.of(TimeAccount.row(seconds))).write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,

@@ -3,11 +3,12 @@ package dev.hone.train.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
-import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.tensor.Machine;
 import dev.hone.train.Markup;
+import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.FileDigest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -97,8 +98,7 @@ class RunReportTest {
         worse.write(folder);
         String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), folder.resolve("none"),
                 Map.of(), Map.of())
-                .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder),
-                        Map.of())
+                .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder), GuidelineReport.NONE, Map.of())
                 .html();
 
         Document page = Markup.parse(html);
@@ -263,6 +263,6 @@ class RunReportTest {
     private static String html(RunReport report, String title, String headline, String subtitle,
             RunVerdict.Answer... answers) {
         Verdict verdict = Verdict.unchecked("").with(List.of(answers), Optional.empty());
-        return report.page(title, headline, subtitle, verdict, WorseAnswers.NONE, Map.of()).html();
+        return report.page(title, headline, subtitle, verdict, WorseAnswers.NONE, GuidelineReport.NONE, Map.of()).html();
     }
 }

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
-import dev.hone.config.io.AtomicFiles;
-import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.model.StoredManifest;
-import dev.hone.stored.StoredRun;
+
 import dev.hone.config.Config;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
+import dev.hone.model.StoredManifest;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.stored.StoredRun;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.testkit.Golden;
+import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.choice.MainSettings;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.RunEstimate;
@@ -231,7 +232,7 @@ class TrainingChoiceTest {
     void theStageOfRlhfIsAnInputAndAdviceKeepsItsChoices() throws IOException {
         List<String> words = words(SHORT_ROW, 200, "--logging_steps 5 --reward_model " + model("scorer", 64));
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
-        TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40, OptionalInt.empty()),
+        TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40, OptionalInt.empty(), false),
                 reader -> reader.parse(words),
                 site(16, 100));
         assertThat(choice.settings()).containsEntry("max_steps", 72).containsEntry("outlier_penalty", 4.0)

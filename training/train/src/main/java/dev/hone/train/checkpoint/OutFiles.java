@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
@@ -16,12 +17,12 @@ public enum OutFiles {
     RUN("""
             manifest.json metrics.jsonl report.html verdict(-baseline)?.json worse-answers.json held-out.json best
             rollouts.jsonl warnings.jsonl (results|tokens|judge-replies).cache trained-prompts.bin
-            rehearsed-answers.json prompts-to-rate.jsonl
+            rehearsed-answers.json prompts-to-rate.jsonl guidelines.json
             trackio-run.txt tensorboard/events.out.tfevents.* episodes/*.episodes
             (model|model-averaged|critic|cost_critic|checkpoint-healthy)(-adapter)?/* checkpoint-\\d+/*"""),
     /** A pipeline, without the folders of its stages. */
     PIPELINE("""
-            pipeline.(json|html|log) (progress|time|verdict).json tokens.cache *.launch.yaml
+            pipeline.(json|html|log) (progress|time|verdict|guidelines).json tokens.cache *.launch.yaml
             model(-adapter)?/*"""),
     /** What {@code hone rlhf} adds to its pipeline. */
     RLHF("""
@@ -33,12 +34,12 @@ public enum OutFiles {
             data/(demonstrations|questions|held-out|(held-out-)?preferences|corrections).jsonl"""),
     /** A stage that neither trains nor evaluates. */
     STAGE("""
-            (gate|choice|looks|verdict).json (rows|held-out|preferred|scores|policy-scores).jsonl
+            (gate|choice|looks|verdict|guidelines).json (rows|held-out|preferred|scores|policy-scores).jsonl
             (samples|judge-replies|rows.jsonl.judge-replies).cache"""),
     /** A sweep, without the folders of its trials. */
     SWEEP("sweep.json report.html"),
     /** The results of {@code hone evaluate}. */
-    EVALUATION("(evaluation|verdict).json (answers|warnings|prompts-to-rate).jsonl report.html judge-replies.cache"),
+    EVALUATION("(evaluation|verdict|guidelines).json (answers|warnings|prompts-to-rate).jsonl report.html judge-replies.cache"),
     /** The results of {@code hone benchmark}. */
     BENCHMARK("benchmark.json answers.jsonl"),
     /** Ratings, and the rows for training that follow from them. */
@@ -48,7 +49,7 @@ public enum OutFiles {
     /** An export for ONNX Runtime. */
     ONNX("(hone-onnx|config|tokenizer).json model.onnx(_data)? unfinished.tmp"),
     /** What a Java program adds to a training or an evaluation. */
-    PROGRAM("answer-schema.json");
+    PROGRAM("answer-schema.json program-guidelines.md");
 
     private static final Pattern MODEL = Pattern.compile("(model|critic|cost_critic|checkpoint-healthy)(-\\w+)*");
     private static final int MOST_MARK_BYTES = 1 << 22;

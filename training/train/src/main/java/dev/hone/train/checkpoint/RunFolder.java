@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
@@ -107,7 +108,7 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), worseAnswers(), heldOut(), rollouts(), warnings(), results(),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), root.resolve("guidelines.json"), heldOut(), rollouts(), warnings(), results(),
                 trainedPrompts(), rehearsedAnswers(), root.resolve(CheckpointFolder.BEST), manifest());
     }
 

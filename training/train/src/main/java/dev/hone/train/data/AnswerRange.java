@@ -1,12 +1,12 @@
 package dev.hone.train.data;
 
 import dev.hone.model.TrainingRecord;
+import dev.hone.reward.metric.Repetition;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.spoiled.Copying;
 import dev.hone.train.spoiled.SpoiledAnswers;
-import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The usual length, repetition and copying of some answers. A reward model stores them for its preferred answers, because its

@@ -1,8 +1,10 @@
 package dev.hone.train.plan;
 
 import module java.base;
+
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.HttpReward;
 import dev.hone.reward.judge.ImplicitReward;
 import dev.hone.reward.judge.ModelReward;
@@ -48,10 +50,10 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
                 .toList();
     }
 
-    /** Whether a model gives one of the rewards. A policy can exploit the mistakes of such a reward. */
+    /** Whether a model or a list of guidelines gives one of the rewards. A policy can exploit the gaps of such a reward. */
     public static boolean isLearned(List<RewardRules.Chosen> rewards) {
         return rewards.stream().anyMatch(reward -> switch (reward.settings()) {
-            case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _ -> true;
+            case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _,GuidelineReward.Settings _ -> true;
             case HttpReward.Settings service -> service.learned();
             default -> false;
         });

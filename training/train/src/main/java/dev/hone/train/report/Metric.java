@@ -24,6 +24,7 @@ public enum Metric {
     REFUSALS("refusals", true),
     COPIES("copies of the prompt", true),
     DAMAGED("damaged answers", true),
+    KEPT("answers that keep the guidelines", true),
     /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
     WINS("win rate", true),
     /** The win rate in the comparison of a pipeline. Its claim has the counts and the interval. */
@@ -58,7 +59,7 @@ public enum Metric {
 
     /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
     public boolean isOfReplies() {
-        return this == EXACT || this == OVERLAP || this == FIT || this == SURPRISE || isScore() || this == WINS
+        return this == EXACT || this == OVERLAP || this == FIT || this == SURPRISE || isScore() || this == WINS || this == KEPT
                 || isShortcut();
     }
 

@@ -4,6 +4,7 @@ import static dev.hone.train.report.ReportPage.escape;
 import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
+
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -25,7 +26,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      * @param tables of the method, by heading
      */
-    public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,
+    public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse, GuidelineReport guidelines,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
@@ -39,7 +40,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         settings.replaceAll((key, value) -> Hub.withNames(value));
         ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size())
                 .warnings(allWarnings);
-        verdict.addAnswers(worse.addTask(page, ""));
+        verdict.addAnswers(worse.addTask(guidelines.addTo(page), ""));
         tables.forEach(page::table);
         worse.addGeneral(page, "");
         return page.charts("Training curves", MetricChart.key(history))

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param headline the verdict and its main reason, without a full stop
  * @param findings names of the failed checks: {@code task}, {@code replaced}, {@code older_rows}, {@code chance},
  *         {@code alternative}, {@code forgetting}, {@code collapse}, {@code gaming}, {@code shortcut}, {@code group},
- *         {@code exploitable}, {@code drift} or {@code cost}
+ *         {@code exploitable}, {@code drift}, {@code guideline} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
  * @param checkpoint after a collapse, the folder with the last healthy weights

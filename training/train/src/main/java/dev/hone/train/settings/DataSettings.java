@@ -1,6 +1,7 @@
 package dev.hone.train.settings;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -66,7 +67,7 @@ public record DataSettings(
         @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
                 + " name overrides them.")
         Map<String, String> chatTemplateKwargs,
-        @Setting(doc = "System message for dialogues and prompts that have none.")
+        @Setting(textFile = true, doc = "System message for dialogues and prompts that have none: a text, or a .txt or .md file.")
         String systemPrompt,
         @Setting(min = 2, aliases = "max_seq_length", doc = "Maximum tokens per row; longer rows are truncated. Default:"
                 + " whole rows, up to the model's context; 1024 for streams.")

@@ -1,14 +1,16 @@
 package dev.hone.train.settings;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
-import dev.hone.reward.Rewards.MissingScores;
 import dev.hone.reward.NamedReward;
-import dev.hone.reward.Rewards.RewardLimits;
 import dev.hone.reward.Rewards;
+import dev.hone.reward.Rewards.MissingScores;
+import dev.hone.reward.Rewards.RewardLimits;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.registry.RewardRules;
 
@@ -24,7 +26,11 @@ public record RewardSettings(
         Optional<Path> rewardModel,
         @Setting(doc = "Label whose score is the reward, if reward_model is a classifier, such as POSITIVE.")
         Optional<String> rewardLabel,
-        @Setting(doc = "Weights of the reward model and the reward functions, in this order; they multiply the"
+        @Setting(files = true, doc = RewardSettings.GUIDELINES)
+        Optional<Path> guidelines,
+        @Setting(needs = "guidelines", doc = RewardSettings.RATER)
+        String rater,
+        @Setting(doc = "Weights of the reward model, the reward functions and the guidelines, in this order; they multiply the"
                 + " weights in reward. Empty = 1 each.")
         List<Double> rewardWeights,
         @Setting(value = "10", above = 0, doc = "Maximum seconds per reward and completion.")
@@ -40,6 +46,10 @@ public record RewardSettings(
         @Setting(value = "0.6", above = 0, max = 1, needs = "gate_data", doc = "Training starts only if the reward"
                 + " model orders at least this share of gate_data correctly.")
         double gateAccuracy) {
+    public static final String GUIDELINES = "Markdown file with a list of guidelines for the answers; docs/guidelines.md"
+            + " describes it.";
+    public static final String RATER = "Chat model that checks the guidelines: a URL, or judge(url=…).";
+
     public RewardSettings {
         reward = List.copyOf(reward);
         rewardWeights = List.copyOf(rewardWeights);
@@ -54,6 +64,7 @@ public record RewardSettings(
     /** Parses the rewards without opening them, so that errors are reported before a model is loaded. */
     public List<RewardRules.Chosen> chosen() {
         List<RewardRules.Chosen> all = chosen(rewardModel, rewardLabel, false, reward);
+        guidelines.ifPresent(file -> all.add(new GuidelineReward.Settings(file, rater).chosen()));
         if (rewardWeights.isEmpty()) { return all; }
         new Checks().require(rewardWeights.size() == all.size(), "reward_weights", rewardWeights,
                 "one number for each of the " + all.size() + " rewards").done();
@@ -79,7 +90,7 @@ public record RewardSettings(
 
     /** @param given rewards that the calling program provides */
     public void require(List<NamedReward> given) {
-        new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty(), "reward", "nothing",
+        new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty() || guidelines.isPresent(), "reward", "nothing",
                 "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
                 .done();
         rewardModel.ifPresent(folder -> requireLabel(folder, rewardLabel, "reward"));

@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
@@ -32,6 +33,8 @@ public final class ChatService implements AutoCloseable {
     private final HttpService service;
     private final Optional<StoredReplies> cache;
     private final TokenBudget budget;
+    /** Names the model in messages. */
+    private final String role;
     /** The form of the requests that each model has accepted. */
     private final Map<String, Set<RequestChange>> accepted = new ConcurrentHashMap<>();
     private final AtomicLong paid = new AtomicLong();
@@ -63,11 +66,12 @@ public final class ChatService implements AutoCloseable {
      */
     public ChatService(String url, Optional<String> token, HttpService.Limits limits, Optional<Path> cache,
             long budget) {
-        this(url, token, limits, cache, budget, StoredReplies.Probe.OF_TEXTS, Log.NOTICES);
+        this(url, token, limits, cache, budget, StoredReplies.Probe.OF_TEXTS, Log.NOTICES, "judge");
     }
 
     ChatService(String url, Optional<String> token, HttpService.Limits limits, Optional<Path> cache, long budget,
-            StoredReplies.Probe probe, Consumer<String> notes) {
+            StoredReplies.Probe probe, Consumer<String> notes, String role) {
+        this.role = role;
         URI address = HttpService.route(url, "/chat/completions");
         this.cache = cache.map(file -> new StoredReplies(file, address, this::send, probe, notes));
         this.service = new HttpService(address, token, limits);
@@ -216,11 +220,11 @@ public final class ChatService implements AutoCloseable {
     }
 
     private JudgeException failing(String failure) {
-        return stopped("fails (" + failure + "). Check the service and the judge's settings");
+        return stopped("fails (" + failure + "). Check the service and the " + role + "'s settings");
     }
 
     private JudgeException stopped(String cause) {
-        return new JudgeException("the judge at " + service.address().getAuthority() + " " + cause + "." + cache
+        return new JudgeException("the " + role + " at " + service.address().getAuthority() + " " + cause + "." + cache
                 .filter(file -> !file.isEmpty()).map(file -> " Its replies are stored in " + file.file()
                         + ". To continue, repeat the command, or resume the training.")
                 .orElse(""));
@@ -231,7 +235,7 @@ public final class ChatService implements AutoCloseable {
 
     /** The requests and tokens so far, as a sentence. */
     String usage() {
-        return String.format(Locale.ROOT, "the judge used %,d tokens in %,d request%s", spent(), paid.get(),
+        return String.format(Locale.ROOT, "the %s used %,d tokens in %,d request%s", role, spent(), paid.get(),
                 paid.get() == 1 ? "" : "s")
                 + cache.filter(_ -> reused.get() > 0)
                         .map(file -> String.format(Locale.ROOT, "; %,d replies came from %s", reused.get(),

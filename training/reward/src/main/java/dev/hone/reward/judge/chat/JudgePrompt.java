@@ -1,7 +1,9 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+
 import dev.hone.config.io.TryParse;
+import dev.hone.reward.RewardInput;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -64,6 +66,17 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     public static String dialogue(List<Message> messages) {
         return messages.stream().map(message -> message.role().text() + ": " + message.content())
                 .collect(Collectors.joining("\n\n"));
+    }
+
+    /** The prompt of an answer, with all its turns. */
+    static String question(RewardInput input) {
+        return input.messages().size() < 2 ? input.prompt() : dialogue(input.messages());
+    }
+
+    /** Prompts for any check of one answer. The instructions come first, so that a service can reuse their tokens. */
+    public static List<Message> check(String instructions, RewardInput input) {
+        return List.of(Message.system(SYSTEM + "\n\n" + instructions),
+                Message.user((marked("question", question(input)) + marked("answer", input.answerWithCalls())).strip()));
     }
 
     /** Prompts for the score of one answer. */

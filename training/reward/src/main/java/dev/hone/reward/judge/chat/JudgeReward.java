@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -31,6 +32,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     private final JsonNode extraBody;
     private final ChatService service;
     private final Consumer<String> notes;
+    private final String role;
     /** Whether a forecast covers all batches, so that they need no plans of their own. */
     private volatile boolean forecast;
 
@@ -44,15 +46,17 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
 
     /** Opens a judge that reports nothing. */
     public JudgeReward(Settings settings, Optional<String> token) {
-        this(settings, token, settings.cache(), _ -> {});
+        this(settings, token, settings.cache(), _ -> {}, "judge");
     }
 
     /**
      * @param token sent with each request, never printed
      * @param cache file of the replies
      * @param notes receives the expected and the used tokens
+     * @param role names the model in messages
      */
-    public JudgeReward(Settings settings, Optional<String> token, Optional<Path> cache, Consumer<String> notes) {
+    public JudgeReward(Settings settings, Optional<String> token, Optional<Path> cache, Consumer<String> notes, String role) {
+        this.role = role;
         this.settings = settings;
         this.notes = notes;
         this.prompt = new JudgePrompt(
@@ -61,7 +65,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
         this.extraBody = JsonMapper.shared().readTree(settings.extraBody());
         this.service = new ChatService(settings.url(), token, new HttpService.Limits(settings.timeout(),
                 settings.retries(), settings.backoff(), 1 << 24), cache, settings.tokenBudget(),
-                new StoredReplies.Probe(_ -> request(TRIAL), this::agree), notes);
+                new StoredReplies.Probe(_ -> request(TRIAL), this::agree), notes, role);
     }
 
     public Settings settings() { return settings; }
@@ -151,7 +155,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     }
 
     private AnswerPair pair(RewardInput first, RewardInput second) {
-        return new AnswerPair(first.messages().size() < 2 ? first.prompt() : JudgePrompt.dialogue(first.messages()),
+        return new AnswerPair(JudgePrompt.question(first),
                 first.answerWithCalls(), second.answerWithCalls(),
                 settings.fact().isEmpty() ? Optional.empty() : References.text(first, settings.fact()));
     }
@@ -186,6 +190,12 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
                 Optional.empty(), false, extraBody);
     }
 
+    /** A request for a reply that follows a schema, with room for at least some tokens. */
+    public ChatRequest request(List<Message> messages, JsonNode schema, int tokens) {
+        return new ChatRequest(settings.model(), messages, Math.max(tokens, settings.maxTokens()), settings.temperature(),
+                OptionalLong.empty(), Optional.of(schema), false, extraBody);
+    }
+
     /** Returns a reply to each request, in order. */
     public List<ChatReply> ask(List<ChatRequest> requests) {
         return service.askAll(requests, settings.concurrency());
@@ -199,8 +209,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             input.accept(request.expectedInputTokens());
             output.accept(request.maxTokens());
         });
-        notes.accept(String.format(Locale.ROOT, "the judge will get %,d requests, with about %,d input tokens and at"
-                + " most %,d output tokens", input.getCount(), input.getSum(), output.getSum()));
+        notes.accept(String.format(Locale.ROOT, "the %s will get %,d requests, with about %,d input tokens and at"
+                + " most %,d output tokens", role, input.getCount(), input.getSum(), output.getSum()));
     }
 
     /**
@@ -223,9 +233,18 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
      */
     public void forecast(String purpose, long requests, ChatRequest example, long moreTokens) {
         forecast = true;
-        notes.accept(String.format(Locale.ROOT, "for %s, the judge will get about %,d requests, with up to %,d input"
-                + " tokens and %,d output tokens", purpose, requests,
-                requests * (example.expectedInputTokens() + moreTokens), requests * example.maxTokens()));
+        notes.accept(String.format(Locale.ROOT, "for %s, the %s will get about %,d requests, with up to %,d input"
+                + " tokens and %,d output tokens", purpose, role, requests,
+ requests * (example.expectedInputTokens() + moreTokens), requests * example.maxTokens()));
+    }
+
+    /** The sentence of a forecast, from a model that gets no request. */
+    public static String forecast(Settings settings, String role, Consumer<JudgeReward> forecast) {
+        List<String> notes = new ArrayList<>();
+        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.empty(), notes::add, role)) {
+            forecast.accept(judge);
+            return notes.getFirst();
+        }
     }
 
     /** Tokens that the judge has used so far. */
@@ -253,8 +272,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             String model,
             @Setting(value = "score", doc = "score: one score for each answer. pairs: answers to one prompt are compared, each pair in both orders, and the reward is the share of comparisons won.")
             Mode mode,
-            @Setting(value = "Judge how correct, helpful and clear the answer is.", doc = "Criteria for a good answer,"
-                    + " as instructions for the judge. helpfulness and harmlessness select ready criteria.")
+            @Setting(value = "Judge how correct, helpful and clear the answer is.", textFile = true, doc = "Criteria for a good answer,"
+ + " as a text or a .txt or .md file. helpfulness and harmlessness select ready criteria.")
             String criteria,
             @Setting(doc = "Column with a reference answer for the judge; empty = none.")
             String fact,

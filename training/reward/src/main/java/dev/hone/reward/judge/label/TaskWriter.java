@@ -1,13 +1,11 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
+
 import dev.hone.reward.judge.chat.ChatReply;
 import dev.hone.reward.judge.chat.JudgeException;
-import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.reward.judge.chat.JudgeReward;
-import dev.hone.reward.metric.Rouge;
 import dev.hone.text.Message;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Generates dialogues from a few seed tasks (Self-Instruct, arXiv 2212.10560): a chat model invents tasks like the
@@ -15,16 +13,14 @@ import tools.jackson.databind.JsonNode;
  * skipped.
  */
 public final class TaskWriter {
-    private static final int EXAMPLES = 6;
-    private static final int ASKED = 5;
-    private static final double SIMILAR = 0.7;
     /** Number of requests without a new task after which the writer stops. */
     private static final int IDLE = 10;
 
     private final JudgeReward model;
     private final int turns;
     private final Random random;
-    private final List<String> tasks;
+    private final List<String> seeds;
+    private final PromptWriter tasks;
     private final Map<String, Integer> left = new TreeMap<>();
 
     /**
@@ -39,7 +35,8 @@ public final class TaskWriter {
         this.model = model;
         this.turns = turns;
         this.random = new Random(seed);
-        this.tasks = new ArrayList<>(seeds);
+        this.seeds = seeds;
+        this.tasks = new PromptWriter(seeds, random);
     }
 
     /**
@@ -50,18 +47,17 @@ public final class TaskWriter {
      * @throws JudgeException if the model wrote none
      */
     public int write(int count, Consumer<Map<String, Object>> out) {
-        model.forecast("the dialogues", count * (2L * turns - 1) + Math.ceilDiv(count, ASKED),
-                model.request(tasks.stream().limit(EXAMPLES).map(Message::user).toList(), OptionalLong.empty()),
+        model.forecast("the dialogues", count * (2L * turns - 1) + PromptWriter.requests(count),
+                model.request(seeds.stream().limit(PromptWriter.EXAMPLES).map(Message::user).toList(), OptionalLong.empty()),
                 (turns - 1L) * model.settings().maxTokens());
         int written = 0;
         for (int idle = 0; written < count && idle < IDLE; idle++) {
             for (String task : invented()) {
                 if (written == count) { break; }
-                if (tasks.stream().anyMatch(known -> Rouge.l(task, known).f() > SIMILAR || task.equals(known))) {
+                if (!tasks.accept(task)) {
                     left.merge("too similar to another task", 1, Integer::sum);
                     continue;
                 }
-                tasks.add(task);
                 Optional<List<Message>> dialogue = dialogue(task);
                 if (dialogue.isEmpty()) { continue; }
                 Map<String, Object> row = new LinkedHashMap<>();
@@ -87,21 +83,12 @@ public final class TaskWriter {
     }
 
     private List<String> invented() {
-        List<String> examples = new ArrayList<>(tasks);
-        Collections.shuffle(examples, random);
-        String bullets = examples.stream().limit(EXAMPLES).map(task -> "* " + task.replace('\n', ' '))
-                .collect(Collectors.joining("\n"));
-        ChatReply reply = ask(List.of(Message.user("Here are tasks that people give to an assistant:\n"
-                + bullets + "\n\nWrite " + ASKED
-                + " new tasks of the same kind about other things. Reply with a JSON object"
-                + " and nothing else: {\"tasks\": [\"…\", \"…\"]}")));
+        ChatReply reply = ask(tasks.request());
         if (reply.text().isEmpty()) {
             left.merge("no reply: " + reply.failure(), 1, Integer::sum);
             return List.of();
         }
-        List<String> found = JudgePrompt.field(reply.text().get(), List.of("tasks")).stream()
-                .flatMap(list -> list.valueStream().filter(JsonNode::isString).map(JsonNode::stringValue))
-                .map(String::strip).filter(task -> !task.isEmpty()).toList();
+        List<String> found = PromptWriter.read(reply.text().get());
         if (found.isEmpty()) { left.merge("a reply without tasks", 1, Integer::sum); }
         return found;
     }

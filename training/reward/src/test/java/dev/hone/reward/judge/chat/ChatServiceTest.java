@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.config.io.Sha256;
 import dev.hone.reward.judge.HttpService;
+import dev.hone.testkit.ChatMock;
 import dev.hone.text.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

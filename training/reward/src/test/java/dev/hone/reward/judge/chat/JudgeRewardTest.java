@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.reward.NamedReward;
@@ -11,6 +12,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.Judges;
+import dev.hone.testkit.ChatMock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

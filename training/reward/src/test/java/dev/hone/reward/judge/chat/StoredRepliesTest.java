@@ -3,8 +3,10 @@ package dev.hone.reward.judge.chat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.config.ConfigReader;
 import dev.hone.reward.Score;
+import dev.hone.testkit.ChatMock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +46,7 @@ class StoredRepliesTest {
         mock.asked.clear();
         JudgeReward.Settings settings = ConfigReader.record(JudgeReward.Settings.class,
                 Map.of("url", mock.url(), "retries", 0));
-        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.of(cache()), notes::add)) {
+        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.of(cache()), notes::add, "judge")) {
             return judge.scoreAll(IntStream.range(0, rows).mapToObj(i -> JudgeRewardTest.input("q" + i, "a")).toList())
                     .stream().map(Score::total).toList();
         }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.config.ConfigReader;
-import dev.hone.reward.judge.chat.ChatMock;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.testkit.ChatMock;
 import dev.hone.text.data.ReadMode;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.guess.DatasetReader;

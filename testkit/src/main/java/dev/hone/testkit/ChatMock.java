@@ -1,6 +1,7 @@
-package dev.hone.reward.judge.chat;
+package dev.hone.testkit;
 
 import module java.base;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import tools.jackson.databind.JsonNode;
@@ -15,10 +16,10 @@ public final class ChatMock implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     public final List<String> asked = Collections.synchronizedList(new ArrayList<>());
-    final List<JsonNode> requests = Collections.synchronizedList(new ArrayList<>());
-    final List<URI> addresses = Collections.synchronizedList(new ArrayList<>());
+    public final List<JsonNode> requests = Collections.synchronizedList(new ArrayList<>());
+    public final List<URI> addresses = Collections.synchronizedList(new ArrayList<>());
     /** The status and body for requests whose JSON contains a text. */
-    final Map<String, String> refusals = new ConcurrentHashMap<>();
+    public final Map<String, String> refusals = new ConcurrentHashMap<>();
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 

@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.reward.metric;
 
 import java.util.ArrayList;
 import java.util.HashSet;

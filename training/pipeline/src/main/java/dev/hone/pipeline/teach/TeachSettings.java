@@ -1,0 +1,80 @@
+package dev.hone.pipeline.teach;
+
+import dev.hone.config.Checks;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.reward.guideline.GuidelineReward;
+import dev.hone.reward.guideline.Guidelines;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.judge.label.PromptWriter;
+import dev.hone.reward.registry.Judges;
+import dev.hone.text.Message;
+import dev.hone.train.settings.RewardSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The guidelines and the teacher of a {@link TeachStage}. The key {@code model} names the student. */
+@SettingGroup("Teacher")
+public record TeachSettings(
+        @Setting(files = true, required = true, doc = RewardSettings.GUIDELINES)
+        Path guidelines,
+        @Setting(doc = RewardSettings.RATER)
+        String rater,
+        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = TeachSettings.TEACHER)
+        Optional<Path> teacher,
+        @Setting(doc = TeachSettings.TEACHER_URL)
+        String teacherUrl,
+        @Setting(min = 0, max = 100_000, doc = "Number of further prompts that the teacher writes. Default: as many as the given ones"
+                + " lack of " + TeachSettings.ENOUGH_PROMPTS + ".")
+        Optional<Integer> teacherPrompts,
+        @Setting(min = 1, doc = "Maximum number of given prompts that get a reply. Default: " + TeachSettings.TAUGHT + ", or " + TeachSettings.PRACTISED + " without a teacher.")
+        Optional<Integer> taughtPrompts,
+        @Setting(value = "5", min = 1, doc = "Without a teacher: the most samples for each prompt.")
+        int attempts,
+        @Setting(required = true, doc = "Folder for the demonstrations.")
+        Path out) {
+    public static final String TEACHER = "Model that writes the first replies by the guidelines: a URL, judge(url=…), a folder or a"
+            + " name on the hub. Default: the model's own samples.";
+    public static final String TEACHER_URL = "The teacher, if it is a service.";
+    static final int ENOUGH_PROMPTS = 300;
+    static final int TAUGHT = 1000;
+    /** More of the model's own samples teach it less than the same time in reinforcement learning. */
+    static final int PRACTISED = 96;
+
+    public TeachSettings {
+        new Checks().require(teacherPrompts.orElse(0) == 0 || teacher.isPresent() || !teacherUrl.isEmpty(), "teacher_prompts",
+                teacherPrompts.orElse(0), "0 without a teacher", "Add --teacher.").done();
+    }
+
+    public boolean hasTeacher() { return teacher.isPresent() || !teacherUrl.isEmpty(); }
+
+    Optional<JudgeReward.Settings> service() {
+        return Optional.of(teacherUrl).filter(url -> !url.isEmpty()).map(url -> Judges.parse(url, Map.of(), JudgeReward.Mode.SCORE));
+    }
+
+    public GuidelineReward.Settings checks() { return new GuidelineReward.Settings(guidelines, rater); }
+
+    int mostPrompts() { return taughtPrompts.orElse(hasTeacher() ? TAUGHT : PRACTISED); }
+
+    int furtherPrompts(int given) { return teacherPrompts.orElse(hasTeacher() ? Math.max(0, ENOUGH_PROMPTS - given) : 0); }
+
+    /** The number of prompts that get a reply. */
+    public int prompts(int given) { return Math.min(given, mostPrompts()) + furtherPrompts(given); }
+
+    /** The most replies that are written and checked. */
+    public int replies(int given) { return prompts(given) * (hasTeacher() ? 2 : attempts); }
+
+    /**
+     * The most requests and tokens of a hosted teacher.
+     *
+     * @param tokens of a prompt with its answer
+     */
+    public Optional<String> forecast(int given, int tokens) {
+        return service().map(settings -> JudgeReward.forecast(settings, "teacher", model -> model.forecast("replies, corrections and prompts",
+                replies(given) + PromptWriter.requests(furtherPrompts(given)),
+                model.request(List.of(Message.system(Guidelines.read(guidelines).instructions())), OptionalLong.empty()), tokens)));
+    }
+}

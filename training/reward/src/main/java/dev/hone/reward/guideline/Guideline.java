@@ -1,0 +1,22 @@
+package dev.hone.reward.guideline;
+
+import java.util.regex.Pattern;
+
+/**
+ * One rule for answers.
+ *
+ * @param text the sentence, without its reward
+ * @param reward the selection of the reward that checks it; empty if the rater does
+ */
+public record Guideline(String text, String reward) {
+    /** Stands in a file for the function of a program. */
+    static final String PROGRAM = "program";
+    /** It follows the guidelines of each file, so that a list of wanted words cannot win. */
+    static final Guideline SENSE = new Guideline("Always give a finished reply that makes sense.", "");
+    private static final Pattern HARD = Pattern.compile("(?i)(never|always)\\b");
+
+    /** Whether an answer that breaks it loses against all that keep the hard guidelines. */
+    public boolean isHard() { return HARD.matcher(text).lookingAt(); }
+
+    public boolean needsRater() { return reward.isEmpty(); }
+}
