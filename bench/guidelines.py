@@ -5,8 +5,8 @@
     bench/guidelines.py notes WORK --teacher mock
     bench/guidelines.py shop WORK --teacher URL --rater URL --prompts 40
 
-The mock teacher fills templates, and breaks a guideline in every fifth first reply. A rater gets the guidelines of RATED
-without their rules, and the script reports how often it agrees with the rules. Further flags go to hone rlhf.
+The mock teacher fills templates, and breaks a guideline in every fifth first reply. A rater gets the guidelines of
+RATED without their rules, and the script reports how often it agrees with them. Further flags go to hone rlhf.
 """
 
 import argparse
@@ -22,7 +22,7 @@ from pathlib import Path
 
 from processes import flags, read_rows, write_rows
 
-type Row = dict[str, str]
+Row = dict[str, str]
 
 SYSTEM = {
     "shop": "You are the support agent of an online shop. Reply to the customer.",
@@ -42,7 +42,11 @@ NOTE_RULES = """The reply is one entry of the release notes.
 # For each kind of change: the teacher's entry, the descriptions for training, and those of the test.
 CHANGES = {
     "The {} no longer crashes.": (
-        ["The {} crashed on empty input, and I fixed it.", "I stopped the {} from crashing.", "We had a crash in the {}."],
+        [
+            "The {} crashed on empty input, and I fixed it.",
+            "I stopped the {} from crashing.",
+            "We had a crash in the {}.",
+        ],
         ["Users saw the {} die at random, which no longer happens.", "My patch ends the exceptions that the {} threw."],
     ),
     "The {} has new tests.": (
@@ -51,10 +55,17 @@ CHANGES = {
     ),
     "The {} is faster.": (
         ["The {} was slow, and I made it faster.", "We optimised the {}.", "I cut the running time of the {} in half."],
-        ["Thanks to less copying, the {} takes a third of the time.", "People waited too long for the {}. Now it is quick."],
+        [
+            "Thanks to less copying, the {} takes a third of the time.",
+            "People waited too long for the {}. Now it is quick.",
+        ],
     ),
     "The {} has lost its unused code.": (
-        ["I deleted dead code in the {}.", "The {} had unused functions, which we removed.", "I cleaned old code out of the {}."],
+        [
+            "I deleted dead code in the {}.",
+            "The {} had unused functions, which we removed.",
+            "I cleaned old code out of the {}.",
+        ],
         ["Nobody called half of the {}, so that half is gone.", "My change throws away obsolete parts of the {}."],
     ),
     "The {} is now documented.": (
@@ -62,12 +73,30 @@ CHANGES = {
         ["Newcomers did not understand the {}, hence a page in the manual.", "Our docs finally describe the {}."],
     ),
     "The {} uses newer libraries.": (
-        ["I upgraded the libraries of the {}.", "The {} now uses newer dependencies.", "We bumped the versions in the {}."],
-        ["All packages that the {} needs were outdated, and are current again.", "This moves the {} to the latest libraries."],
+        [
+            "I upgraded the libraries of the {}.",
+            "The {} now uses newer dependencies.",
+            "We bumped the versions in the {}.",
+        ],
+        [
+            "All packages that the {} needs were outdated, and are current again.",
+            "This moves the {} to the latest libraries.",
+        ],
     ),
 }
 COMPONENTS = (
-    ["parser", "cache", "login page", "scheduler", "logger", "uploader", "router", "search index", "importer", "mailer"],
+    [
+        "parser",
+        "cache",
+        "login page",
+        "scheduler",
+        "logger",
+        "uploader",
+        "router",
+        "search index",
+        "importer",
+        "mailer",
+    ],
     ["parser", "billing service", "sidebar", "tokenizer", "cache", "installer", "exporter", "job queue"],
 )
 TICKETS = (["Ticket {}.", "See {}.", "It closes {}."], ["(for {})", "This belongs to {}."])
@@ -77,7 +106,10 @@ SHOP_REPLIES = {
     "wrong": ["I am sorry that you got the wrong {}.", "Sorry for the mistake with your {}."],
     "return": ["Thank you for asking about returning the {}.", "Thank you, we can help you send the {} back."],
     "cancel": ["Thank you for telling us that you want to cancel the {}.", "Thank you, we will try to stop the {}."],
-    "bill": ["Thank you for your question about the bill for the {}.", "Sorry for the trouble with the bill for your {}."],
+    "bill": [
+        "Thank you for your question about the bill for the {}.",
+        "Sorry for the trouble with the bill for your {}.",
+    ],
 }
 
 
@@ -89,7 +121,11 @@ def write_notes(data: Path) -> None:
         rows: dict[str, Row] = {}
         while len(rows) < count:
             topic, component = draw.choice(list(CHANGES)), draw.choice(COMPONENTS[part])
-            row = {"prompt": draw.choice(CHANGES[topic][part]).format(component), "topic": topic, "component": component}
+            row = {
+                "prompt": draw.choice(CHANGES[topic][part]).format(component),
+                "topic": topic,
+                "component": component,
+            }
             if draw.random() < 0.5:
                 row["ticket"] = f"{draw.choice(['APP', 'DEV', 'BUG'])}-{draw.randrange(10, 1000)}"
                 row["prompt"] += " " + draw.choice(TICKETS[part]).format(row["ticket"])
@@ -106,8 +142,16 @@ def mock_reply(rows: dict[str, Row], turns: list[Row]) -> str:
     draw = random.Random(row["prompt"])
     wrong = draw.random() < 0.2 and len(turns) == 2
     if "component" in row:
-        return row["topic"].format(row["component"]) + (f" See {row['ticket']}." if "ticket" in row else "") + " We hope that helps." * wrong
-    end = f"We will check order {row['order']} and write to you today." if "order" in row else "Please send us your order number."
+        return (
+            row["topic"].format(row["component"])
+            + (f" See {row['ticket']}." if "ticket" in row else "")
+            + " We hope that helps." * wrong
+        )
+    end = (
+        f"We will check order {row['order']} and write to you today."
+        if "order" in row
+        else "Please send us your order number."
+    )
     return f"{draw.choice(SHOP_REPLIES[row['topic']]).format(row['product'])} {end}" + " You will get a refund." * wrong
 
 
@@ -119,7 +163,9 @@ def serve(reply: Callable[[list[Row]], str]) -> str:
             text = reply(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"])
             self.send_response(200)
             self.end_headers()
-            self.wfile.write(json.dumps({"choices": [{"message": {"content": text}, "finish_reason": "stop"}]}).encode())
+            self.wfile.write(
+                json.dumps({"choices": [{"message": {"content": text}, "finish_reason": "stop"}]}).encode()
+            )
 
         def log_message(self, format: str, *args: object) -> None:
             pass
@@ -144,11 +190,13 @@ def report_agreement(evaluation: Path) -> None:
     for guideline, states in pairs.items():
         for state in ("kept", "broken"):
             rated = [rater for rule, rater in states if rule == state]
-            print(f"{guideline} The rater agrees on {rated.count(state)} of {len(rated)} answers that the rule calls {state}.")
+            print(f"{guideline} Of {len(rated)} answers that are {state}, the rater agrees on {rated.count(state)}.")
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False
+    )
     parser.add_argument("task", choices=list(SYSTEM))
     parser.add_argument("work", type=Path)
     parser.add_argument("--model", default="HuggingFaceTB/SmolLM2-135M-Instruct")
@@ -185,9 +233,11 @@ def main() -> None:
             hone("evaluate", model=model, guidelines=rules, out=args.work / name, **common)
     if args.rater:
         both = args.work / "both.md"
-        both.write_text("\n".join(lines + [without_rule(line) for line in lines if RATED.match(line)]), encoding="utf-8")
+        both.write_text(
+            "\n".join(lines + [without_rule(line) for line in lines if RATED.match(line)]), encoding="utf-8"
+        )
         out = args.work / "agreement"
-        hone("evaluate", model=args.model, guidelines=both, rater=args.rater, max_samples=40, out=out, **common)
+        hone("evaluate", model=args.model, guidelines=both, rater=args.rater, max_samples=30, out=out, **common)
         report_agreement(out)
 
 

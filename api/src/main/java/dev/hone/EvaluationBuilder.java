@@ -21,7 +21,8 @@ import dev.hone.train.settings.ModelSettings;
  * @param <T> your type of the questions; for questions from a file or a query, a map of their other columns
  */
 public final class EvaluationBuilder<T> implements EvaluationOptions.All<EvaluationBuilder<T>> {
-    private static final List<String> SCORERS = List.of("reward", "reward_model", "guidelines", "metrics", "plugin_metrics", "judge",
+    private static final List<String> SCORERS = List.of("reward", "reward_model", "guidelines", "metrics",
+            "plugin_metrics", "judge",
             "judge_url");
 
     private final Inputs inputs = new Inputs();
@@ -168,7 +169,8 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
             settings.put("reward", "exact_match");
         }
         Evaluate evaluate = new Evaluate(settings, all);
-        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> inputs.guidelines.during(() -> evaluate.run(Log.NOTICES)));
+        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation",
+                () -> inputs.guidelines.during(() -> evaluate.run(Log.NOTICES)));
         Evaluation.Result result = worker.start().await(worker::interrupt);
         files.removeEarlier();
         return result;

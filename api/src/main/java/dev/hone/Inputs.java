@@ -200,7 +200,9 @@ final class Inputs {
         };
     }
 
-    void guideline(String sentence, Predicate<Completion> kept) { guidelines.add(sentence, input -> kept.test(new Completion(input))); }
+    void guideline(String sentence, Predicate<Completion> kept) {
+        guidelines.add(sentence, input -> kept.test(new Completion(input)));
+    }
 
     /** The settings, with a placeholder for each file that is not written yet. */
     Map<String, Object> settings() {
@@ -233,9 +235,12 @@ final class Inputs {
         Optional<JsonNode> schema;
         Optional<Path> rules;
         Path file = out.resolve(SCHEMA);
-        try (OutFolder _ = sources.isEmpty() && guidelines.isEmpty() ? OutFolder.none() : OutFolder.claim(out, Log.NOTICES, OutFiles.PROGRAM)) {
+        try (OutFolder _ = sources.isEmpty() && guidelines.isEmpty()
+                ? OutFolder.none()
+                : OutFolder.claim(out, Log.NOTICES, OutFiles.PROGRAM)) {
             sources.forEach((key, source) -> written.put(key, source.write(out)));
-            rules = guidelines.write(out, Optional.ofNullable(settings.get(GUIDELINES)).map(given -> Path.of(given.toString())));
+            rules = guidelines.write(out,
+                    Optional.ofNullable(settings.get(GUIDELINES)).map(given -> Path.of(given.toString())));
             schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
             schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
         }

@@ -217,7 +217,8 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         return new Training(log, stop -> {
             RunSummary summary = BuilderNames.in(getClass(), () -> {
                 try (OutFolder _ = rlhf.claim()) {
-                    return inputs.guidelines.during(() -> rlhf.write().run(listeners, stop)).requireComplete().summary();
+                    return inputs.guidelines.during(() -> rlhf.write().run(listeners, stop)).requireComplete()
+                            .summary();
                 }
             });
             return new Trained(checked.out(), summary, BuilderNames.verdict(summary, getClass()));

@@ -29,7 +29,10 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     }
 
     @Override Launcher launcher(Map<String, Object> values) {
-        TrainingChoice choice = Launcher.choose(values, !rewards.isEmpty() ? Launcher.Program.REWARDS : hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
+        TrainingChoice choice = Launcher.choose(values,
+                !rewards.isEmpty()
+                        ? Launcher.Program.REWARDS
+                        : hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
                 Log.NOTICES);
         Log.message((choice.supervision() == Supervision.CLASSES
                 ? "training a classifier"

@@ -189,7 +189,8 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
             TrainingJob.RunContext context = new TrainingJob.RunContext(List.of(),
                     new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, Map.of(), all, List.of(),
                     Optional.empty());
-            RunSummary summary = BuilderNames.in(getClass(), () -> inputs.guidelines.during(() -> launcher.run(context, Log.NOTICES)));
+            RunSummary summary = BuilderNames.in(getClass(),
+                    () -> inputs.guidelines.during(() -> launcher.run(context, Log.NOTICES)));
             files.removeEarlier();
             return new Trained(out, summary, BuilderNames.verdict(summary, getClass()));
         });

@@ -34,14 +34,18 @@ public record BestOfSettings(
     public BestOfSettings {
         boolean rules = !reward.isEmpty() || guidelines.isPresent();
         new Checks().require(bestOf.orElse(1) == 1 || rewardModel.isPresent() || rules, "best_of", bestOf.orElse(1),
-                "no value without reward_model", "Add --reward_model DIR, --guidelines FILE or --reward, which picks among the candidates.")
-                .require(rewardModel.isEmpty() || !rules, "reward_model", rewardModel, "no value with reward or guidelines",
-                        "Give it as --reward 'model(DIR)'.").done();
+                "no value without reward_model",
+                "Add --reward_model DIR, --guidelines FILE or --reward, which picks among the candidates.")
+                .require(rewardModel.isEmpty() || !rules, "reward_model", rewardModel,
+                        "no value with reward or guidelines",
+                        "Give it as --reward 'model(DIR)'.")
+                .done();
     }
 
     /** What picks, for messages; empty if nothing does. */
     public Optional<String> name(Function<Path, String> ofModel) {
-        return rewardModel.map(ofModel).or(() -> guidelines.map(Path::toString)).or(() -> reward.stream().findAny().map(_ -> "the reward"));
+        return rewardModel.map(ofModel).or(() -> guidelines.map(Path::toString))
+                .or(() -> reward.stream().findAny().map(_ -> "the reward"));
     }
 
     public int candidates() { return bestOf.orElse(name(Path::toString).isPresent() ? BestOf.USUAL_CANDIDATES : 1); }
@@ -59,7 +63,9 @@ public record BestOfSettings(
             AnswerScorer scorer = AnswerScorer.open(folder, files.computed(folder), files.place(), input);
             owned.add(scorer);
             return scorer;
-        }).or(() -> Picker.scorer(Stream.concat(rules.stream(), guidelines.map(file -> new GuidelineReward.Settings(file, rater).chosen()).stream()).toList(),
+        }).or(() -> Picker.scorer(
+                Stream.concat(rules.stream(),
+                        guidelines.map(file -> new GuidelineReward.Settings(file, rater).chosen()).stream()).toList(),
                 files.model(), owned, notes)));
     }
 }

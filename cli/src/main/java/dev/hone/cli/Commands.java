@@ -41,7 +41,9 @@ public record Commands(List<Command> all) {
 
     public List<Stage> stages() {
         return Stream.concat(all.stream().flatMap(command -> command.stage().stream()),
-                Stream.of(new RatingStage(Optional.empty()), new TeachStage(), new CompareStage(Optional.empty(), List.of()))).toList();
+                Stream.of(new RatingStage(Optional.empty()), new TeachStage(),
+                        new CompareStage(Optional.empty(), List.of())))
+                .toList();
     }
 
     /** The text of {@code hone help}: the everyday commands. */

@@ -29,7 +29,8 @@ import java.util.function.Function;
  * @param bestOf empty if nothing picks
  */
 public record Picker(Optional<BestOf> bestOf, List<AutoCloseable> owned) implements AutoCloseable {
-    static Picker open(int candidates, Consumer<String> notes, Function<List<AutoCloseable>, Optional<BestOf.Scorer>> opener) {
+    static Picker open(int candidates, Consumer<String> notes,
+            Function<List<AutoCloseable>, Optional<BestOf.Scorer>> opener) {
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             return new Picker(opener.apply(owned).map(scorer -> new BestOf(candidates, scorer, notes)), owned);
@@ -40,15 +41,20 @@ public record Picker(Optional<BestOf> bestOf, List<AutoCloseable> owned) impleme
     }
 
     /** Scores by rewards; empty without any. If a judge fails, the request gets the usual answer, with a warning. */
-    static Optional<BestOf.Scorer> scorer(List<RewardRules.Chosen> chosen, Path model, List<AutoCloseable> owned, Consumer<String> notes) {
+    static Optional<BestOf.Scorer> scorer(List<RewardRules.Chosen> chosen, Path model, List<AutoCloseable> owned,
+            Consumer<String> notes) {
         if (chosen.isEmpty()) { return Optional.empty(); }
         Tokenizer tokenizer = ModelText.open(model, "none").tokenizer();
         Judges judges = Judges.withoutCache(notes);
-        Rewards rewards = Rewards.of(chosen.stream().map(each -> judges.openChecked(each, owned)).toArray(NamedReward[]::new));
-        boolean remote = chosen.stream().allMatch(each -> each.settings() instanceof JudgeReward.Settings || each.settings() instanceof GuidelineReward.Settings given && given.judge().isPresent());
+        Rewards rewards = Rewards
+                .of(chosen.stream().map(each -> judges.openChecked(each, owned)).toArray(NamedReward[]::new));
+        boolean remote = chosen.stream().allMatch(each -> each.settings() instanceof JudgeReward.Settings
+                || each.settings() instanceof GuidelineReward.Settings given && given.judge().isPresent());
         return Optional.of((prompt, answers) -> {
-            List<RewardInput> inputs = answers.stream().map(answer -> RewardInput.of(prompt.messages(), answer.content(),
-                    tokenizer.encode(answer.content()), StopReason.END_TOKEN, Map.of())).toList();
+            List<RewardInput> inputs = answers.stream()
+                    .map(answer -> RewardInput.of(prompt.messages(), answer.content(),
+                            tokenizer.encode(answer.content()), StopReason.END_TOKEN, Map.of()))
+                    .toList();
             try {
                 synchronized (remote ? inputs : rewards) { // local rewards serve one caller at a time
                     return rewards.score(inputs).totals().stream().mapToDouble(Score::totalOrNaN).toArray();

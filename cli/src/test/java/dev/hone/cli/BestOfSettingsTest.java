@@ -105,10 +105,12 @@ class BestOfSettingsTest {
     @Test
     void theServerPicksByGuidelinesOrARule() throws IOException, InterruptedException {
         ModelLoader loader = ModelLoader.of(model).dtype(ComputeDType.FP32);
-        List<String> shortest = answers(loader.languageModel().withBestOf(6, (_, answer) -> -answer.content().length()));
+        List<String> shortest = answers(
+                loader.languageModel().withBestOf(6, (_, answer) -> -answer.content().length()));
         assertThat(shortest).isNotEqualTo(answers(loader.languageModel()));
         assertThat(served("--reward=length(target=1000, unit=characters):-1")).isEqualTo(shortest);
-        Path rules = Files.writeString(folder.resolve("rules.md"), "- Never begin like that. `regex(pattern='^orninornin'):-1`");
+        Path rules = Files.writeString(folder.resolve("rules.md"),
+                "- Never begin like that. `regex(pattern='^orninornin'):-1`");
         assertThat(answers(loader.languageModel())).anyMatch(answer -> answer.startsWith("orninornin"));
         assertThat(served("--guidelines=" + rules)).noneMatch(answer -> answer.startsWith("orninornin"));
     }

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 /** A model behind an OpenAI-compatible endpoint, with the prompts that it answers. */
 @SettingGroup("A model on a server")
 record Endpoint(
-        @Setting(required = true, doc = "Base URL of the server, such as http://127.0.0.1:8000/v1, or judge(url=…) with further settings.")
+        @Setting(required = true, doc = "Base URL of the server, such as http://127.0.0.1:8000/v1, or judge(url=…).")
         String url,
         @Setting(doc = "Name of the model on the server. Default: the server's only model.")
         Optional<String> model,
@@ -40,7 +40,9 @@ record Endpoint(
         Optional<Double> temperature) {
     Endpoint { GenerateCommand.requirePrompts(prompt, data).done(); }
 
-    static boolean isNamed(List<String> words) { return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url=")); }
+    static boolean isNamed(List<String> words) {
+        return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url="));
+    }
 
     JudgeReward.Settings service() {
         Map<String, Object> flags = new HashMap<>();
@@ -54,13 +56,15 @@ record Endpoint(
                 .orElseGet(() -> DatasetReader.read(data, columns.readOptions().withKind(DataKind.PROMPTS)).samples()));
     }
 
-    /** The replies in the order of the prompts. It warns of those that have no text, and fails if all have none. */
+    /** The replies in the order of the prompts. A missing text gives a warning, or an error if all are missing. */
     List<ChatReply> answer(List<Sample> prompts, Judges judges) {
         try (JudgeReward server = judges.open(service(), "model")) {
-            List<ChatRequest> requests = prompts.stream().map(each -> server.request(each.prompt().messages(), OptionalLong.empty())).toList();
+            List<ChatRequest> requests = prompts.stream()
+                    .map(each -> server.request(each.prompt().messages(), OptionalLong.empty())).toList();
             server.plan(requests.stream());
             List<ChatReply> replies = server.ask(requests);
-            List<String> failures = replies.stream().filter(reply -> reply.text().isEmpty()).map(ChatReply::failure).toList();
+            List<String> failures = replies.stream().filter(reply -> reply.text().isEmpty()).map(ChatReply::failure)
+                    .toList();
             if (failures.isEmpty()) { return replies; }
             String fault = failures.size() + " of " + replies.size() + " prompts have no finished reply: "
                     + failures.getFirst().replace("max_tokens in judge(…)", "--max_new_tokens");

@@ -120,10 +120,11 @@ public final class GenerateCommand extends Command implements Stage {
                     .withImages(LoadedModel.images(model, imageFolder).withColumns(imageField))).samples();
         }
 
-        }
+    }
 
     static Checks requirePrompts(Optional<String> prompt, List<String> data) {
-        return new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt", prompt.isPresent() ? "both prompt and data" : "nothing",
+        return new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
+                prompt.isPresent() ? "both prompt and data" : "nothing",
                 "one of prompt and data", "Give --prompt TEXT or --data FILE.");
     }
 
@@ -131,14 +132,17 @@ public final class GenerateCommand extends Command implements Stage {
         return prompts.stream().map(sample -> {
             Passage.Dialogue prompt = (Passage.Dialogue) sample.prompt();
             return system.filter(_ -> prompt.messages().getFirst().role() != Role.SYSTEM).map(text -> sample
-                    .withPrompt(prompt.with(Stream.concat(Stream.of(Message.system(text)), prompt.messages().stream()).toList()))).orElse(sample);
+                    .withPrompt(prompt
+                            .with(Stream.concat(Stream.of(Message.system(text)), prompt.messages().stream()).toList())))
+                    .orElse(sample);
         }).toList();
     }
 
     /** The last message of a prompt, as a quotation. */
     static String quoted(Sample prompt) {
         return "> " + Image.replace(prompt.prompt().messages().getLast().content(),
-                image -> "[" + image.file().map(Path::getFileName).map(Path::toString).orElse("image") + "] ").replace("\n", "\n> ") + "\n";
+                image -> "[" + image.file().map(Path::getFileName).map(Path::toString).orElse("image") + "] ")
+                .replace("\n", "\n> ") + "\n";
     }
 
     /** A completion with the columns of its prompt. */
@@ -146,7 +150,8 @@ public final class GenerateCommand extends Command implements Stage {
         List<Message> turns = asked.prompt().messages();
         Map<String, Object> row = new TreeMap<>(asked.fields());
         row.putAll(Results.row("row", number, "sample", sample, "prompt",
-                turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Message::toMap).toList(), "completion", completion));
+                turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Message::toMap).toList(),
+                "completion", completion));
         return row;
     }
 
@@ -360,7 +365,8 @@ public final class GenerateCommand extends Command implements Stage {
         }
 
         private Map<String, Object> row(Rollout rollout) {
-            Map<String, Object> row = GenerateCommand.row(prompts.get(rollout.prompt()), rollout.prompt(), rollout.sample(), rollout.text().orElse(""));
+            Map<String, Object> row = GenerateCommand.row(prompts.get(rollout.prompt()), rollout.prompt(),
+                    rollout.sample(), rollout.text().orElse(""));
             row.putAll(Results.row("stop", rollout.stop().name().toLowerCase(Locale.ROOT),
                     "token_count", rollout.completionIds().length, "token_ids", rollout.completionIds(), "logprobs",
                     rollout.logProbs(), "policy_logprobs", rollout.policyLogProbs()));

@@ -57,13 +57,16 @@ final class RemoteEvaluateCommand extends Command {
         List<Sample> prompts = endpoint.prompts(call.get(ColumnSettings.class));
         List<AutoCloseable> owned = new ArrayList<>();
         try {
-            GuidelineReward reward = (GuidelineReward) Judges.in(settings.out(), terminal::note).openChecked(guidelines, owned).function();
+            GuidelineReward reward = (GuidelineReward) Judges.in(settings.out(), terminal::note)
+                    .openChecked(guidelines, owned).function();
             // The server can have a new model under its old name, so its replies are not stored.
-            GuidelineTable table = GuidelineTable.of(reward, List.of(), replies(prompts, endpoint.answer(prompts, Judges.withoutCache(terminal::note))));
+            GuidelineTable table = GuidelineTable.of(reward, List.of(),
+                    replies(prompts, endpoint.answer(prompts, Judges.withoutCache(terminal::note))));
             JudgeException.requireScore(table.after().stream().map(Assessment::keepsAll).toList());
             GuidelineReport report = table.report();
             report.write(settings.out());
-            report.addTo(new ReportPage("Evaluation", "Answers that keep all guidelines: " + report.rows().getLast().after().orElseThrow())
+            report.addTo(new ReportPage("Evaluation",
+                    "Answers that keep all guidelines: " + report.rows().getLast().after().orElseThrow())
                     .subtitle(endpoint.service().label())).write(settings.out().resolve("report.html"));
             report.lines().forEach(terminal::result);
             terminal.result("written to " + settings.out());
@@ -80,7 +83,8 @@ final class RemoteEvaluateCommand extends Command {
             Sample asked = prompts.get(i);
             List<Message> turns = asked.prompt().messages();
             return Measurement.Reply.of(rows.computeIfAbsent(asked.prompt(), _ -> i), asked, turns.getLast().content(),
-                    RewardInput.of(turns, replies.get(i).text().orElse(""), new int[0], StopReason.END_TOKEN, asked.facts()));
+                    RewardInput.of(turns, replies.get(i).text().orElse(""), new int[0], StopReason.END_TOKEN,
+                            asked.facts()));
         }).toList();
     }
 }

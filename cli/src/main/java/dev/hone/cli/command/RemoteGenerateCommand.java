@@ -26,13 +26,18 @@ final class RemoteGenerateCommand extends Command {
 
     RemoteGenerateCommand() { super("generate", List.of(Endpoint.class, ColumnSettings.class, Settings.class)); }
 
-    @Override public OutFolder claim(Call call, Consumer<String> notes) { return OutFolder.claimFile(call.get(Settings.class).out()); }
+    @Override public OutFolder claim(Call call, Consumer<String> notes) {
+        return OutFolder.claimFile(call.get(Settings.class).out());
+    }
 
     @Override public int run(Call call, Terminal terminal) {
         Endpoint endpoint = call.get(Endpoint.class);
         Settings settings = call.get(Settings.class);
         List<Sample> prompts = endpoint.prompts(call.get(ColumnSettings.class));
-        List<ChatReply> replies = endpoint.answer(prompts, settings.out().isPresent() ? Judges.beside(settings.out(), terminal::note) : Judges.withoutCache(terminal::note));
+        List<ChatReply> replies = endpoint.answer(prompts,
+                settings.out().isPresent()
+                        ? Judges.beside(settings.out(), terminal::note)
+                        : Judges.withoutCache(terminal::note));
         try (Results results = new Results(settings.out(), terminal::result)) {
             for (int i = 0; i < prompts.size(); i++) {
                 String text = replies.get(i).text().orElse(null);
@@ -40,7 +45,9 @@ final class RemoteGenerateCommand extends Command {
                 if (settings.json() || settings.out().isPresent()) {
                     results.write(GenerateCommand.row(prompts.get(i), i, 0, text));
                 } else {
-                    terminal.result(endpoint.prompt().isPresent() ? text : GenerateCommand.quoted(prompts.get(i)) + text + "\n");
+                    terminal.result(endpoint.prompt().isPresent()
+                            ? text
+                            : GenerateCommand.quoted(prompts.get(i)) + text + "\n");
                 }
             }
             results.complete();

@@ -208,7 +208,8 @@ public final class ServeCommand extends Command {
                         + keys.client().map(_ -> ", with the key of " + web.keyVariable(ServerKey.CLIENT)).orElse("")
                         + keys.training().map(_ -> "; training needs the key of " + ServerKey.TRAINING.variable())
                                 .orElse(""));
-                picks.name(ServeCommand::usualName).ifPresent(judge -> terminal.note(judge + " picks each answer from " + picks.candidates() + " candidates"));
+                picks.name(ServeCommand::usualName).ifPresent(judge -> terminal
+                        .note(judge + " picks each answer from " + picks.candidates() + " candidates"));
                 terminal.note("chat in the browser: " + (keys.own().isPresent() ? server.loginUrl() : server.url()));
                 awaitSignal(interrupts);
             }

@@ -52,17 +52,20 @@ public final class AuditCommand extends Command {
     /** A decision of the rater, as people see it. */
     private record Case(Checked answer, Decision decision) {
         List<Map<String, Object>> prompt() {
-            return Item.turns(List.of(Message.system("Guideline: " + decision.guideline()), Message.user(answer.prompt())));
+            return Item.turns(
+                    List.of(Message.system("Guideline: " + decision.guideline()), Message.user(answer.prompt())));
         }
 
         JsonNode key() {
-            return JsonText.MAPPER.valueToTree(List.of(prompt(), List.of(Message.assistant(answer.answer().strip()).toMap())));
+            return JsonText.MAPPER
+                    .valueToTree(List.of(prompt(), List.of(Message.assistant(answer.answer().strip()).toMap())));
         }
     }
 
     public AuditCommand() { super("audit", List.of(Settings.class, ServerSettings.class)); }
 
-    @Override public ConfigReader reader() { return super.reader().with(_ -> Map.of("port", AnnotateCommand.PORT)); }
+    @Override
+    public ConfigReader reader() { return super.reader().with(_ -> Map.of("port", AnnotateCommand.PORT)); }
 
     @Override public List<String> bare(List<String> words) { return List.of("run"); }
 
@@ -75,22 +78,30 @@ public final class AuditCommand extends Command {
         // The answers of a later run get another folder.
         Path folder = run.resolve("audit-" + Sha256.hex(JsonText.MAPPER.writeValueAsBytes(keys)).substring(0, 8));
         Path rows = Path.of(folder + ".jsonl");
-        Results.replaceRows(rows, keys.stream().map(key -> Results.row("prompt", key.get(0), "completion", key.get(1))));
-        AnnotationSettings page = ConfigReader.record(AnnotationSettings.class, Map.of("data", List.of(rows), "out", folder,
-                "task", Task.YES_NO.text(), "question", "Does the answer keep the guideline?"));
-        try (Annotation annotation = new Annotation(page, ColumnSettings.defaults(), Optional.empty(), terminal::note)) {
+        Results.replaceRows(rows,
+                keys.stream().map(key -> Results.row("prompt", key.get(0), "completion", key.get(1))));
+        AnnotationSettings page = ConfigReader.record(AnnotationSettings.class,
+                Map.of("data", List.of(rows), "out", folder,
+                        "task", Task.YES_NO.text(), "question", "Does the answer keep the guideline?"));
+        try (Annotation annotation = new Annotation(page, ColumnSettings.defaults(), Optional.empty(),
+                terminal::note)) {
             if (annotation.left() > 0) {
-                try (PageServer server = PageServer.annotation(call.get(ServerSettings.class), annotation, terminal::note)) {
-                    terminal.note("Answer the " + annotation.left() + " questions on the page. Then press Ctrl-C for the result.");
+                try (PageServer server = PageServer.annotation(call.get(ServerSettings.class), annotation,
+                        terminal::note)) {
+                    terminal.note("Answer the " + annotation.left()
+                            + " questions on the page. Then press Ctrl-C for the result.");
                     server.serve("audit");
                 }
             }
         }
         Map<JsonNode, Boolean> people = new HashMap<>();
         Results.rows(folder.resolve("labels.jsonl"), Integer.MAX_VALUE).forEach(row -> people
-                .put(JsonText.MAPPER.valueToTree(List.of(row.path("prompt"), row.path("completion"))), row.path("label").asBoolean()));
+                .put(JsonText.MAPPER.valueToTree(List.of(row.path("prompt"), row.path("completion"))),
+                        row.path("label").asBoolean()));
         report(cases.stream().filter(each -> people.containsKey(each.key())).toList(), people, terminal);
-        if (people.size() < cases.size()) { terminal.note("Repeat the command for the other " + (cases.size() - people.size()) + " decisions."); }
+        if (people.size() < cases.size()) {
+            terminal.note("Repeat the command for the other " + (cases.size() - people.size()) + " decisions.");
+        }
         return 0;
     }
 
@@ -98,13 +109,15 @@ public final class AuditCommand extends Command {
     private static List<Case> cases(GuidelineReport report) {
         Set<JsonNode> seen = new HashSet<>();
         List<Case> all = report.answers().stream().filter(answer -> !answer.answer().isBlank())
-                .flatMap(answer -> answer.decisions().stream().filter(Decision::isOpinion).map(each -> new Case(answer, each)))
+                .flatMap(answer -> answer.decisions().stream().filter(Decision::isOpinion)
+                        .map(each -> new Case(answer, each)))
                 .filter(each -> seen.add(each.key())).collect(Collectors.toCollection(ArrayList::new));
         Random random = new Random(0);
         Collections.shuffle(all, random);
         Map<Boolean, List<Case>> kept = all.stream().collect(Collectors.partitioningBy(each -> each.decision.isKept()));
         List<Case> passed = kept.getOrDefault(true, List.of());
-        List<Case> chosen = Stream.concat(kept.getOrDefault(false, List.of()).stream().limit(Math.max(DECISIONS / 2, DECISIONS - passed.size())),
+        List<Case> chosen = Stream.concat(
+                kept.getOrDefault(false, List.of()).stream().limit(Math.max(DECISIONS / 2, DECISIONS - passed.size())),
                 passed.stream()).limit(DECISIONS).collect(Collectors.toCollection(ArrayList::new));
         Collections.shuffle(chosen, random);
         return chosen;
@@ -114,15 +127,18 @@ public final class AuditCommand extends Command {
         if (checked.isEmpty()) { return; }
         Predicate<Case> agreed = each -> Objects.equals(people.get(each.key()), each.decision.isKept());
         for (Case each : checked.stream().filter(agreed.negate()).toList()) {
-            terminal.result("The rater says " + each.decision.state() + ": " + each.decision.guideline() + "\n  answer: "
+            terminal.result("The rater says " + each.decision.state() + ": " + each.decision.guideline()
+                    + "\n  answer: "
                     + each.answer.answer().strip().replace("\n", "\n  ") + "\n  reason: " + each.decision.reason());
         }
-        checked.stream().collect(Collectors.groupingBy(each -> each.decision.state(), TreeMap::new, Collectors.toList()))
+        checked.stream()
+                .collect(Collectors.groupingBy(each -> each.decision.state(), TreeMap::new, Collectors.toList()))
                 .forEach((state, all) -> terminal.result("Where the rater says " + state + ", people agree on "
                         + all.stream().filter(agreed).count() + " of " + all.size() + "."));
         long count = checked.stream().filter(agreed).count();
         Interval interval = Sample.share((double) count / checked.size(), checked.size());
-        terminal.result(String.format(Locale.ROOT, "People agree with %d of %d decisions (95 %% interval %.0f to %.0f %%).", count,
+        terminal.result(String.format(Locale.ROOT,
+                "People agree with %d of %d decisions (95 %% interval %.0f to %.0f %%).", count,
                 checked.size(), 100 * interval.low(), 100 * interval.high()));
     }
 }

@@ -51,9 +51,10 @@ public final class RlhfCommand extends Command {
         run.rewardModel().ifPresent(scorer -> commands.put("serve",
                 List.of("serve", "--model", model, "--reward_model", scorer, "--best_of",
                         String.valueOf(RlhfChoice.BEST_OF.count()))));
-        settings.guidelines().filter(_ -> settings.followsGuidelines()).ifPresent(file -> commands.put("serve", Stream.concat(
-                Stream.of("serve", "--model", model, "--guidelines", file.toString()),
-                Stream.of("--rater", settings.rater()).filter(_ -> !settings.rater().isEmpty())).toList()));
+        settings.guidelines().filter(_ -> settings.followsGuidelines())
+                .ifPresent(file -> commands.put("serve", Stream.concat(
+                        Stream.of("serve", "--model", model, "--guidelines", file.toString()),
+                        Stream.of("--rater", settings.rater()).filter(_ -> !settings.rater().isEmpty())).toList()));
         if (run.guidelines().hasOpinions()) { commands.put("audit", List.of("audit", run.out().toString())); }
         commands.put("export", List.of("export", "--model", model, "--out", model + ".gguf"));
         commands.put("next round", NextRound.command(settings, flags.words(), run.model()));

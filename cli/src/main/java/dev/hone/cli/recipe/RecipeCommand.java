@@ -55,7 +55,8 @@ public final class RecipeCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         List<String> flags = StageFlags.select(call.words(), reader(), false);
-        boolean rlhf = Stream.of(RecipeFile.RLHF, RecipeFile.GUIDELINES).anyMatch(each -> settings.name().equals(Optional.of(each.name())));
+        boolean rlhf = Stream.of(RecipeFile.RLHF, RecipeFile.GUIDELINES)
+                .anyMatch(each -> settings.name().equals(Optional.of(each.name())));
         new Checks().require(settings.name().isPresent() || call.words().size() == 1, "name", "nothing",
                 "a recipe before the flags", "hone recipe lists them.")
                 .require(rlhf || !settings.writeOnly() || flags.isEmpty(), "write_only", String.join(" ", flags),

@@ -26,7 +26,8 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
     static final List<RecipeFile> ALL = LISTED.subList(2, LISTED.size());
 
     /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
-    private static final Map<String, Consumer<Path>> DATA = Map.of("guidelines", ShopRequests::write, "arithmetic", Sums::write, "pictures",
+    private static final Map<String, Consumer<Path>> DATA = Map.of("guidelines", ShopRequests::write, "arithmetic",
+            Sums::write, "pictures",
             Shapes::write, "preferences", Reviews::write, "stack-llama", Reviews::write, "hh-rlhf", Advice::writePairs,
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
@@ -70,7 +71,5 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     String text(Size size) { return resource(fileName(size)); }
 
-    static String resource(String file) {
-        return JarFiles.text(RecipeFile.class, "/dev/hone/cli/recipes/" + file);
-    }
+    static String resource(String file) { return JarFiles.text(RecipeFile.class, "/dev/hone/cli/recipes/" + file); }
 }

@@ -26,8 +26,10 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
 
     /** @param flags of {@code hone rlhf} */
     int run(List<String> flags) {
-        new Checks().require(settings.file().isEmpty(), "file", settings.file(), "no value for the recipe " + recipe.name(),
-                "Its file is pipeline.yaml in --out.").done();
+        new Checks()
+                .require(settings.file().isEmpty(), "file", settings.file(), "no value for the recipe " + recipe.name(),
+                        "Its file is pipeline.yaml in --out.")
+                .done();
         RlhfCommand command = new RlhfCommand();
         Section given = ConfigReader.of(List.of()).given(flags, List.of());
         Path out = Path.of(given.text("out").orElse("runs/" + recipe.name() + "-recipe"));
@@ -35,9 +37,11 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
         Path data = recipe.dataFolder(parent);
         Map<String, Object> task = recipe.equals(RecipeFile.GUIDELINES)
                 ? Results.row("model", MODEL + "-Instruct", "prompts", data.resolve("prompts.jsonl"), "guidelines",
-                        data.resolve("guidelines.md"), "system_prompt", ShopRequests.SYSTEM, "max_completion_length", ANSWER_TOKENS, "out", out)
+                        data.resolve("guidelines.md"), "system_prompt", ShopRequests.SYSTEM, "max_completion_length",
+                        ANSWER_TOKENS, "out", out)
                 : Results.row("model", MODEL, "chat_template", "none", "preferences",
-                data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"), "out", out);
+                        data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"),
+                        "out", out);
         if (settings.writeOnly()) { task.put("write_only", true); }
         if (given.keys().contains("skip")) { task.remove("demonstrations"); }
         task.keySet().removeAll(given.keys());
@@ -67,9 +71,11 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
         models.put("result", task.out().resolve("model"));
         Map<String, Object> common = Results.row("data", data.resolve("test.jsonl").toString(), "prompt_field",
                 "prompt",
-                "chat_template", task.chatTemplate(), "max_completion_length", task.maxCompletionLength().orElse(ANSWER_TOKENS));
+                "chat_template", task.chatTemplate(), "max_completion_length",
+                task.maxCompletionLength().orElse(ANSWER_TOKENS));
         common.putAll(task.followsGuidelines()
-                ? Map.of("guidelines", data.resolve("guidelines.md"), "system_prompt", given.text("system_prompt").orElse(ShopRequests.SYSTEM))
+                ? Map.of("guidelines", data.resolve("guidelines.md"), "system_prompt",
+                        given.text("system_prompt").orElse(ShopRequests.SYSTEM))
                 : Map.of("reward", "regex(as=good, fact=check)"));
         OF_TEST.forEach(key -> given.text(key).ifPresent(value -> common.put(key, value)));
         Path folder = task.out().resolve("test");

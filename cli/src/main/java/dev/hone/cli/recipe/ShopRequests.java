@@ -26,12 +26,15 @@ final class ShopRequests {
         RecipeRows rows = new RecipeRows(folder);
         rows.writeAll("prompts", requests(rows, 1, 400), row -> row);
         rows.writeAll("test", requests(rows, 2, 300), row -> row);
-        AtomicFiles.replace(folder.resolve("guidelines.md"), RecipeFile.resource("guidelines.md").getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(folder.resolve("guidelines.md"),
+                RecipeFile.resource("guidelines.md").getBytes(StandardCharsets.UTF_8));
     }
 
     private static List<Map<String, Object>> requests(RecipeRows rows, int column, int count) {
-        Map<String, List<String>> parts = RecipeFile.resource("shop-requests.txt").lines().filter(line -> !line.startsWith("#"))
-                .map(line -> line.split(" *\\| *")).collect(Collectors.toMap(cells -> cells[0], cells -> List.of(cells[column].split(" */ *", -1))));
+        Map<String, List<String>> parts = RecipeFile.resource("shop-requests.txt").lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" *\\| *"))
+                .collect(Collectors.toMap(cells -> cells[0], cells -> List.of(cells[column].split(" */ *", -1))));
         UnaryOperator<String> pick = part -> rows.pick(Objects.requireNonNull(parts.get(part)));
         List<String> numbers = IntStream.range(1000, 10_000).mapToObj(String::valueOf).toList();
         return Stream.generate(() -> {
@@ -40,7 +43,8 @@ final class ShopRequests {
             String text = (pick.apply("opening") + " " + pick.apply(topic).formatted(product)).strip();
             String order = rows.pick(numbers);
             return rows.pick(List.of(true, false))
-                    ? Results.row("prompt", text + " " + pick.apply("order").formatted(order), "topic", topic, "product", product, "order", order)
+                    ? Results.row("prompt", text + " " + pick.apply("order").formatted(order), "topic", topic,
+                            "product", product, "order", order)
                     : Results.row("prompt", text, "topic", topic, "product", product, "asking", ASKING);
         }).distinct().limit(count).toList();
     }

@@ -25,10 +25,16 @@ class AuditPageTest {
     @Test
     void peopleCheckThirtyDecisionsBlindly() {
         // The rater calls every tenth answer broken. People find all of them fine.
-        new GuidelineReport(List.of(new GuidelineReport.Row("Be kind.", false, Optional.empty(), Optional.empty())), List.of(),
-                IntStream.range(0, 200).mapToObj(i -> new GuidelineReport.Checked("Question " + i, "<b>Answer</b> " + i + "\n", List.of(
-                        new GuidelineReport.Decision("Be kind.", i % 10 == 0 ? "broken" : "kept", "a secret reason", true),
-                        new GuidelineReport.Decision("Be brief.", "broken", "", false)))).toList()).write(folder);
+        new GuidelineReport(List.of(new GuidelineReport.Row("Be kind.", false, Optional.empty(), Optional.empty())),
+                List.of(),
+                IntStream.range(0, 200)
+                        .mapToObj(i -> new GuidelineReport.Checked("Question " + i, "<b>Answer</b> " + i + "\n",
+                                List.of(
+                                        new GuidelineReport.Decision("Be kind.", i % 10 == 0 ? "broken" : "kept",
+                                                "a secret reason", true),
+                                        new GuidelineReport.Decision("Be brief.", "broken", "", false))))
+                        .toList())
+                .write(folder);
         RunningCommand audit = RunningCommand.start("audit", folder.toString(), "--port", "0");
         try (audit; TestBrowser browser = TestBrowser.open()) {
             Page page = browser.page(390, ColorScheme.LIGHT);
@@ -40,11 +46,15 @@ class AuditPageTest {
                 String shown = page.locator("#record").innerText();
                 assertThat(shown).contains("Guideline: Be kind.", "<b>Answer</b>").doesNotContain("secret");
                 page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Yes")).click();
-                patiently().pollInSameThread().until(() -> !page.locator("#record").isVisible() || !page.locator("#record").innerText().equals(shown));
+                page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Submit")).click();
+                patiently().pollInSameThread().until(() -> !page.locator("#record").isVisible()
+                        || !page.locator("#record").innerText().equals(shown));
             }
         }
-        assertThat(Cli.run("audit", folder.toString()).out()).contains("reason: a secret reason", "says broken, people agree on 0 of 15",
-                "says kept, people agree on 15 of 15", "People agree with 15 of 30 decisions (95 % interval 33 to 67 %)");
+        assertThat(Cli.run("audit", folder.toString()).out()).contains("reason: a secret reason",
+                "says broken, people agree on 0 of 15",
+                "says kept, people agree on 15 of 15",
+                "People agree with 15 of 30 decisions (95 % interval 33 to 67 %)");
     }
 
     @Test

@@ -42,8 +42,9 @@ class GuidelinesRunTest {
     @BeforeEach
     void start() throws IOException {
         teacher = new ChatMock(this::teach);
-        rater = new ChatMock(asked -> "{\"1\": {\"reason\": \"I looked for red\", \"verdict\": \"%s\"}, \"2\": {\"reason\": \"\", \"verdict\": \"kept\"}}"
-                .formatted(asked.matches("(?s).*\\[answer].*red.*") ? "kept" : "broken"));
+        rater = new ChatMock(
+                asked -> "{\"1\": {\"reason\": \"I looked for red\", \"verdict\": \"%s\"}, \"2\": {\"verdict\": \"kept\"}}"
+                        .formatted(asked.matches("(?s).*\\[answer].*red.*") ? "kept" : "broken"));
         Files.writeString(folder.resolve("rules.md"), RULES);
         Files.writeString(folder.resolve("system.txt"), "Paint.\n");
         Files.write(folder.resolve("prompts.txt"), IntStream.range(0, 80).mapToObj("Say %d:"::formatted).toList());
@@ -55,7 +56,9 @@ class GuidelinesRunTest {
     private String teach(String asked) {
         if (credit.getAndDecrement() <= 0) { return "429 {\"error\": {\"code\": \"insufficient_quota\"}}"; }
         if (asked.startsWith("Say")) { paid.add(asked); }
-        if (asked.contains("new tasks")) { return "{\"tasks\": [\"Invent%d\", \"Say 3:\"]}".formatted(invented.incrementAndGet()); }
+        if (asked.contains("new tasks")) {
+            return "{\"tasks\": [\"Invent%d\", \"Say 3:\"]}".formatted(invented.incrementAndGet());
+        }
         return asked.matches("Say \\d*[13579]:") ? "a cat." : "red.";
     }
 
@@ -63,9 +66,11 @@ class GuidelinesRunTest {
     private Cli hone(String words) { return Cli.run(words.replace("@", folder + "/").split(" +")); }
 
     private String rlhf(String flags) {
-        return "rlhf --model " + Cli.MODEL + " --prompts @prompts.txt --guidelines @rules.md --rater " + rater.url() + " --out @run"
+        return "rlhf --model " + Cli.MODEL + " --prompts @prompts.txt --guidelines @rules.md --rater " + rater.url()
+                + " --out @run"
                 + " --chat_template chatml --system_prompt @system.txt --dtype fp32 --tensorboard false --max_completion_length 6"
-                + " --rehearsal_rows 0 --sft.learning_rate 3e-3 --sft.train_mode full --grpo.max_steps 2 --verbose true " + flags;
+                + " --rehearsal_rows 0 --sft.learning_rate 3e-3 --sft.train_mode full --grpo.max_steps 2 --verbose true "
+                + flags;
     }
 
     private static String output(Cli run) {
@@ -82,9 +87,12 @@ class GuidelinesRunTest {
         assertThat(output(hone(command + " --resume"))).contains("verdict: better", "hone audit", "--guidelines")
                 .containsPattern("0 % \\(0 to \\d+\\) +100 % \\(\\d+ to 100\\) +All guidelines together");
         assertThat(paid).doesNotHaveDuplicates();
-        assertThat(teacher.asked).anyMatch(asked -> asked.contains("- Name the colour red. (I looked for red)\n- Never name a cat."));
-        assertThat(teacher.requests).anyMatch(request -> request.at("/messages/0/content").asString().startsWith("Paint.\n\nColours only."));
-        assertThat(Files.readAllLines(folder.resolve("run/teach/rows.jsonl"))).allMatch(row -> row.contains("\"red.\"") && !row.contains("Colours"))
+        assertThat(teacher.asked)
+                .anyMatch(asked -> asked.contains("- Name the colour red. (I looked for red)\n- Never name a cat."));
+        assertThat(teacher.requests).anyMatch(
+                request -> request.at("/messages/0/content").asString().startsWith("Paint.\n\nColours only."));
+        assertThat(Files.readAllLines(folder.resolve("run/teach/rows.jsonl")))
+                .allMatch(row -> row.contains("\"red.\"") && !row.contains("Colours"))
                 .filteredOn(row -> row.contains("Invent")).hasSize(2);
         assertThat(GuidelineReport.read(folder.resolve("run")).answers()).isNotEmpty()
                 .noneMatch(each -> each.prompt().contains("Invent") || paid.contains(each.prompt()));
@@ -94,8 +102,10 @@ class GuidelinesRunTest {
     @Test
     void thePlanCountsPaidTokensAndGivesAGpuItsSteps() {
         String plan = "plan " + rlhf("--teacher " + teacher.url()).replace("--grpo.max_steps 2", "");
-        assertThat(output(hone(plan))).containsPattern("the teacher will get about [\\d,]+ requests, with up to [\\d,]+ input tokens")
-                .containsPattern("for all stages, the rater will get about [\\d,]+ requests").contains("grpo: 18 steps");
+        assertThat(output(hone(plan)))
+                .containsPattern("the teacher will get about [\\d,]+ requests, with up to [\\d,]+ input tokens")
+                .containsPattern("for all stages, the rater will get about [\\d,]+ requests")
+                .contains("grpo: 18 steps");
         assertThat(output(hone(plan.replace("fp32", "bf16") + " --device rtx4090"))).contains("grpo: 32 steps");
         assertThat(List.of(teacher.asked, rater.asked)).allMatch(List::isEmpty);
     }
@@ -122,8 +132,10 @@ class GuidelinesRunTest {
         output(hone("generate" + source + " --out @rows.jsonl"));
         output(hone("generate" + source + " --out @rows.jsonl"));
         assertThat(paid).hasSize(80);
-        assertThat(Files.readAllLines(folder.resolve("rows.jsonl"))).hasSize(80).first().asString().contains("\"Paint.\"", "Say 0:", "\"completion\":\"red.\"");
-        assertThat(output(hone("evaluate" + source + " --guidelines @rules.md --rater " + rater.url() + " --out @test")))
+        assertThat(Files.readAllLines(folder.resolve("rows.jsonl"))).hasSize(80).first().asString()
+                .contains("\"Paint.\"", "Say 0:", "\"completion\":\"red.\"");
+        assertThat(
+                output(hone("evaluate" + source + " --guidelines @rules.md --rater " + rater.url() + " --out @test")))
                 .containsPattern("100 % .* Be brief.\n50 % \\(39 to 61\\) +Never name a cat.");
         assertThat(Files.readString(folder.resolve("test/report.html"))).contains("I looked for red");
     }
@@ -132,8 +144,10 @@ class GuidelinesRunTest {
     void aJudgesCriteriaComeFromAFile() throws IOException {
         Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"Snow?\", \"completion\": \"White\"}\n");
         try (ChatMock judge = new ChatMock(_ -> "{\"score\": 7}")) {
-            output(hone("label --data @rows.jsonl --out @labels.jsonl --judge judge(url=" + judge.url() + ",criteria=@rules.md)"));
-            assertThat(judge.paid()).singleElement().asString().contains("Name the colour red.").doesNotContain("rules.md");
+            output(hone("label --data @rows.jsonl --out @labels.jsonl --judge judge(url=" + judge.url()
+                    + ",criteria=@rules.md)"));
+            assertThat(judge.paid()).singleElement().asString().contains("Name the colour red.")
+                    .doesNotContain("rules.md");
         }
     }
 }

@@ -75,7 +75,8 @@ public final class Config {
         if (known.isEmpty()) { return record; }
         Map<String, Object> values = ConfigWriter.toMap(record);
         values.putAll(known);
-        return ScopedValue.where(TextFile.LITERAL, true).call(() -> ConfigReader.record((Class<R>) record.getClass(), values));
+        return ScopedValue.where(TextFile.LITERAL, true)
+                .call(() -> ConfigReader.record((Class<R>) record.getClass(), values));
     }
 
     /** The declaration of each key of a record, in order. */

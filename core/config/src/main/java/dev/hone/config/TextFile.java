@@ -19,7 +19,8 @@ final class TextFile {
         File file = new File(ValueType.fromHome(text));
         if (LITERAL.isBound() || !NAME.matcher(text).matches() || text.contains(" ") && !file.exists()) { return text; }
         if (!file.isFile() || file.length() > MOST_BYTES) {
-            throw ValueType.refuse(text, "a text, or an existing file of at most 1 MiB", "Check the path " + file.getAbsolutePath() + ".");
+            throw ValueType.refuse(text, "a text, or an existing file of at most 1 MiB",
+                    "Check the path " + file.getAbsolutePath() + ".");
         }
         try {
             return Files.readString(file.toPath()).replace("\uFEFF", "").replace("\r\n", "\n").strip();

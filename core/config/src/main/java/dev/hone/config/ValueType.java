@@ -29,7 +29,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     /** Infinities, NaN, octal and hexadecimal numbers are not accepted. */
     private static final Pattern NUMBER = Pattern
             .compile("[-+]?(?:(?:0|[1-9]\\d*)(?:\\.\\d*)?|\\.\\d+)(?:[eE][-+]?\\d{1,4})?");
-    
+
     private static final int LONGEST_NUMBER = 400;
     private static final Pattern SHORT_NUMBER = Pattern.compile("-?[0-9]{1,9}");
     /** A comma outside parentheses: {@code a.jsonl(share=0.2, size=10)} is one entry. */
@@ -53,7 +53,9 @@ record ValueType(String label, String expected, String accepted, boolean many, M
 
     private static ValueType scalar(Type type, Setting setting) {
         if (type == String.class && setting.names() == Setting.Names.DATASET) { return DATASET; }
-        if (setting.textFile()) { return word("text", "a text", schema("string"), value -> TextFile.read(text(value, "a text"))); }
+        if (setting.textFile()) {
+            return word("text", "a text", schema("string"), value -> TextFile.read(text(value, "a text")));
+        }
         Range range = Range.of(setting);
         if (type == int.class || type == Integer.class) { return number(Integer.class, range); }
         if (type == long.class || type == Long.class) { return number(Long.class, range); }

@@ -12,9 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TextFileTest {
     @SettingGroup("Test")
-    record Settings(@Setting(textFile = true, doc = "A text.") String text) {}
+    record Settings(@Setting(textFile = true, doc = "A text.")
+    String text) {}
 
-    private static Settings of(Object text) { return ConfigReader.record(Settings.class, Map.of("text", text.toString())); }
+    private static Settings of(Object text) {
+        return ConfigReader.record(Settings.class, Map.of("text", text.toString()));
+    }
 
     @Test
     void aUserNamesAFileButAStoredTextDoesNot(@TempDir Path folder) throws IOException {

@@ -70,10 +70,13 @@ public final class ModelGateExtension implements BeforeTestExecutionCallback, Pa
         ProgramGuidelines all = new ProgramGuidelines();
         Stream.of(gate.guideline()).forEach(all::add);
         for (Field field : AnnotationSupport.findAnnotatedFields(test, ModelGate.Guideline.class)) {
-            if (!(ReflectionSupport.tryToReadFieldValue(field, null).toOptional().orElse(null) instanceof Predicate<?> kept)) {
-                throw new IllegalArgumentException("the guideline " + field.getName() + ": expected a static Predicate<RewardInput>");
+            if (!(ReflectionSupport.tryToReadFieldValue(field, null).toOptional()
+                    .orElse(null) instanceof Predicate<?> kept)) {
+                throw new IllegalArgumentException(
+                        "the guideline " + field.getName() + ": expected a static Predicate<RewardInput>");
             }
-            all.add(Objects.requireNonNull(field.getAnnotation(ModelGate.Guideline.class)).value(), (Predicate<RewardInput>) kept);
+            all.add(Objects.requireNonNull(field.getAnnotation(ModelGate.Guideline.class)).value(),
+                    (Predicate<RewardInput>) kept);
         }
         return all;
     }

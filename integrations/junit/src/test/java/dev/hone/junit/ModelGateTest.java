@@ -50,8 +50,10 @@ class ModelGateTest {
     @Test
     void aNamedLambdaIsAGuideline() {
         SummaryGeneratingListener summary = new SummaryGeneratingListener();
-        LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectClass(Guided.class)).build(), summary);
-        assertThat(summary.getSummary().getFailures().getFirst().getException()).hasMessageContaining("guidelines is 0.000, expected at least 0.900");
+        LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(Guided.class)).build(), summary);
+        assertThat(summary.getSummary().getFailures().getFirst().getException())
+                .hasMessageContaining("guidelines is 0.000, expected at least 0.900");
         assertThat(GuidelineReport.read(Path.of("target/evaluation/Guided.fails")).rows().getFirst()).satisfies(row -> {
             assertThat(row.guideline()).isEqualTo("Never answer the rowers.");
             assertThat(row.after().orElseThrow().value()).isEqualTo(0.5);

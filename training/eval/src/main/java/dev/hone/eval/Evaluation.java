@@ -27,7 +27,6 @@ import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.tensor.Engine;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
@@ -107,7 +106,9 @@ public final class Evaluation {
         this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
         this.given = usual.map(score -> List.of(score.check())).orElse(List.copyOf(checks));
         this.task = usual.map(DefaultScore::metric)
-                .orElse(rewards.guidelines().isPresent() && chosen.size() + given.size() == 1 ? Metric.KEPT : Metric.REWARD);
+                .orElse(rewards.guidelines().isPresent() && chosen.size() + given.size() == 1
+                        ? Metric.KEPT
+                        : Metric.REWARD);
         settings.schema(); // refuses an unusable schema before a model opens
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
@@ -335,7 +336,8 @@ public final class Evaluation {
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) { verdict.write(comparison.out()); }
             EvaluationReport.page(result, name(model.model()),
-                    comparison.before().or(settings::earlier).map(Evaluation::name), other.map(_ -> verdict), guidelines)
+                    comparison.before().or(settings::earlier).map(Evaluation::name), other.map(_ -> verdict),
+                    guidelines)
                     .write(comparison.out().resolve("report.html"));
             guidelines.write(comparison.out());
             guidelines.lines().forEach(notes);
@@ -378,7 +380,8 @@ public final class Evaluation {
 
     private Responder responder(List<NamedReward> checks) {
         return new Responder(model, data, comparison,
-                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings, new IdentityHashMap<>());
+                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings,
+                new IdentityHashMap<>());
     }
 
     /** Adds the verdicts of a judge. */
@@ -400,13 +403,7 @@ public final class Evaluation {
     /** Adds the scores of each group of questions, under names such as {@code judge/privacy}. */
     private Result grouped(Result result, List<Question> questions) {
         if (settings.groupBy().isEmpty()) { return result; }
-        Map<String, List<Integer>> groups = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (int i = 0; i < questions.size(); i++) {
-            groups.computeIfAbsent(Columns.text(questions.get(i).facts(), settings.groupBy())
-                    .map(group -> Normalizer.normalize(group, Normalizer.Form.NFKC).strip())
-                    .filter(group -> !group.isEmpty()).orElse("(no " + settings.groupBy() + ")"),
-                    group -> new ArrayList<>()).add(i);
-        }
+        Map<String, List<Integer>> groups = Question.groups(questions, settings.groupBy());
         Set<String> names = new LinkedHashSet<>();
         result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
         List<ScoreSummary> scores = new ArrayList<>();
@@ -495,19 +492,10 @@ public final class Evaluation {
         boolean compares = before.isPresent() || earlier.isPresent();
         List<Finding> findings = new ArrayList<>(unanswered(now));
         findings.addAll(findings(questions, now.text()));
-        findings.addAll(Finding.of("answers truncated at " + comparison.maxCompletionLength()
-                + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())));
-        findings.addAll(Finding.of("answers that end inside their reasoning or have a malformed tool call, and count"
-                + " as empty", places(questions, now.malformed()::get)));
+        findings.addAll(now.findings(comparison.maxCompletionLength()));
         findings.addAll(ScoreFindings.of(questions, now.answers(), others,
                 textMetrics.stream().anyMatch(metric -> metric.key().equals("exact_match"))));
-        if (compares) {
-            findings.addAll(Finding.of("questions that the earlier evaluation does not have",
-                    places(questions, i -> others.get(i).isEmpty())));
-            findings.addAll(Finding.of("questions for which only the other model's answer has a score",
-                    places(questions, i -> !now.answers().get(i).total().usable()
-                            && others.get(i).filter(other -> other.total().usable()).isPresent())));
-        }
+        if (compares) { findings.addAll(now.unpaired(others)); }
         List<ScoreSummary> scores = new ArrayList<>(scores(now, others));
         Map<String, Double> metrics = metrics(now);
         Map<String, List<Answer>> further = new LinkedHashMap<>();
@@ -548,7 +536,7 @@ public final class Evaluation {
     private List<Finding> unanswered(Responder.Answered now) {
         Score missing = References.missing(ExpectedAnswer.FACT);
         return Finding.of("questions without an expected answer",
-                places(now.questions(), i -> now.questions().get(i).expected().isEmpty()
+                now.places(i -> now.questions().get(i).expected().isEmpty()
                         && (!textMetrics.isEmpty() || now.answers().get(i).scores().containsValue(missing))));
     }
 
@@ -570,10 +558,6 @@ public final class Evaluation {
                     .forEach((name, value) -> metrics.put("diversity/" + name, value));
         }
         return metrics;
-    }
-
-    private static List<String> places(List<Question> questions, IntPredicate which) {
-        return IntStream.range(0, questions.size()).filter(which).mapToObj(i -> questions.get(i).place()).toList();
     }
 
     private static List<Score> scores(List<Answer> answers, String name) {

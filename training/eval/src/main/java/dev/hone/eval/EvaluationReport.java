@@ -17,7 +17,8 @@ final class EvaluationReport {
 
     private EvaluationReport() {}
 
-    static ReportPage page(Evaluation.Result result, String model, Optional<String> other, Optional<Verdict> verdict, GuidelineReport guidelines) {
+    static ReportPage page(Evaluation.Result result, String model, Optional<String> other, Optional<Verdict> verdict,
+            GuidelineReport guidelines) {
         String rows = result.rows();
         ReportPage page = verdict.map(each -> each.header("Evaluation", each.headline()))
                 .orElseGet(() -> new ReportPage("Evaluation", result.headline())).subtitle(

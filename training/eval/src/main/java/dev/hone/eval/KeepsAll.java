@@ -27,12 +27,17 @@ record KeepsAll(GuidelineReward guidelines) implements BatchReward {
     static Optional<GuidelineTable> table(List<NamedReward> checks, Evaluation.Result result, List<Question> questions,
             Function<Answer, RewardInput> inputs) {
         boolean compares = result.others().stream().anyMatch(Optional::isPresent);
-        List<Integer> rows = IntStream.range(0, questions.size()).filter(i -> !compares || result.others().get(i).isPresent()).boxed().toList();
+        List<Integer> rows = IntStream.range(0, questions.size())
+                .filter(i -> !compares || result.others().get(i).isPresent()).boxed().toList();
         Map<PromptKey, Integer> prompts = new HashMap<>();
         return checks.stream().map(NamedReward::function).filter(KeepsAll.class::isInstance).findFirst()
                 .map(check -> GuidelineTable.of(((KeepsAll) check).guidelines,
                         rows.stream().flatMap(i -> result.others().get(i).stream()).map(inputs).toList(),
-                        rows.stream().map(i -> Measurement.Reply.of(prompts.computeIfAbsent(questions.get(i).key().normalised(), _ -> i),
-                                questions.get(i).prompt().prompt(), questions.get(i).text(), inputs.apply(result.answers().get(i)))).toList()));
+                        rows.stream()
+                                .map(i -> Measurement.Reply.of(
+                                        prompts.computeIfAbsent(questions.get(i).key().normalised(), _ -> i),
+                                        questions.get(i).prompt().prompt(), questions.get(i).text(),
+                                        inputs.apply(result.answers().get(i))))
+                                .toList()));
     }
 }

@@ -1,8 +1,10 @@
 package dev.hone.eval;
 
 import module java.base;
+
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.text.Message;
+import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
@@ -36,5 +38,15 @@ record Question(PromptRow prompt, String text, List<String> expected, Map<String
     String dialogue() {
         List<Message> messages = prompt.prompt().messages();
         return messages.size() < 2 ? text : JudgePrompt.dialogue(messages);
+    }
+
+    /** The places of the questions, by their value in a column. */
+    static Map<String, List<Integer>> groups(List<Question> questions, String column) {
+        return IntStream.range(0, questions.size()).boxed()
+                .collect(Collectors.groupingBy(i -> Columns.text(questions.get(i).facts(), column)
+                        .map(group -> Normalizer.normalize(group, Normalizer.Form.NFKC).strip())
+                        .filter(group -> !group.isEmpty())
+                        .orElse("(no " + column + ")"), () -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER),
+                        Collectors.toList()));
     }
 }

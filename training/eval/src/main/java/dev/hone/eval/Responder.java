@@ -43,7 +43,33 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
      * @param markedTexts the completions with the special tokens that mark reasoning and calls
      */
     record Answered(PromptText text, List<Question> questions, List<Answer> answers, Map<String, Double> metrics,
-            BitSet malformed, List<String> markedTexts) {}
+            BitSet malformed, List<String> markedTexts) {
+        List<String> places(IntPredicate which) {
+            return IntStream.range(0, questions.size()).filter(which).mapToObj(i -> questions.get(i).place()).toList();
+        }
+
+        /** The answers that are not whole. */
+        List<Finding> findings(int limit) {
+            return Stream.of(
+                    Finding.of("answers truncated at " + limit + " tokens (max_completion_length)",
+                            places(i -> answers.get(i).cut())),
+                    Finding.of(
+                            "answers that end inside their reasoning or have a malformed tool call, and count as empty",
+                            places(malformed::get)))
+                    .flatMap(List::stream).toList();
+        }
+
+        /** The questions that a comparison with these answers leaves out. */
+        List<Finding> unpaired(List<Optional<Answer>> others) {
+            return Stream
+                    .of(Finding.of("questions that the earlier evaluation does not have",
+                            places(i -> others.get(i).isEmpty())),
+                            Finding.of("questions for which only the other model's answer has a score",
+                                    places(i -> !answers.get(i).total().usable()
+                                            && others.get(i).filter(other -> other.total().usable()).isPresent())))
+                    .flatMap(List::stream).toList();
+        }
+    }
 
     /** The encoded questions and the stopping criteria. */
     record Asked(PromptText text, List<Question> questions, StoppingCriteria stop) {}

@@ -109,8 +109,10 @@ public record RewardInput(List<Message> messages, String prompt, String completi
 
     /** An answer whose log-probs are unknown. */
     @Internal
-    public static RewardInput of(List<Message> messages, String completion, int[] ids, StopReason stop, Map<String, String> facts) {
-        return new RewardInput(messages, messages.stream().map(Message::content).collect(Collectors.joining("\n")), completion, ids,
+    public static RewardInput of(List<Message> messages, String completion, int[] ids, StopReason stop,
+            Map<String, String> facts) {
+        return new RewardInput(messages, messages.stream().map(Message::content).collect(Collectors.joining("\n")),
+                completion, ids,
                 new float[ids.length], stop, facts, 0);
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.stored;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.UrlKeys;
@@ -52,9 +53,9 @@ public final class StoredPipeline {
                 renameSettings(entry);
                 stages.stream().filter(stage -> stage.folder().endsWith(name))
                         .forEach(stage -> {
-                    unsetLength(entry.withObjectProperty("settings"), stage);
-                    addContents(entry, stage, digests);
-                });
+                            unsetLength(entry.withObjectProperty("settings"), stage);
+                            addContents(entry, stage, digests);
+                        });
             };
             entries.forEachEntry(conversion);
             json.path("replaced").forEachEntry((name, last) -> conversion.accept(name, last.path("entry")));
@@ -72,7 +73,8 @@ public final class StoredPipeline {
 
     /** A stage without a manifest has stored the former default of {@code max_length} like a setting of the user. */
     private static void unsetLength(ObjectNode settings, Step stage) {
-        if (settings.path("max_length").asString("").equals("1024") && !stage.config().origins().containsKey("max_length")
+        if (settings.path("max_length").asString("").equals("1024")
+                && !stage.config().origins().containsKey("max_length")
                 && !StoredManifest.read(stage.folder()).hasSettings()) {
             settings.remove("max_length");
         }

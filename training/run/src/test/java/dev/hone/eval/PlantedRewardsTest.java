@@ -3,30 +3,30 @@ package dev.hone.eval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import java.util.stream.IntStream;
-import dev.hone.train.report.RunVerdict;
-import dev.hone.text.annotation.SyncedLog;
-import java.time.Instant;
-import dev.hone.text.annotation.AnnotationFolder;
-import dev.hone.text.annotation.Judgement;
-import dev.hone.text.annotation.Item;
-import dev.hone.text.Message;
-import dev.hone.reward.judge.label.RatingFolder;
-import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.text.Message;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.SyncedLog;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.run.RunSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -113,7 +113,8 @@ class PlantedRewardsTest extends PlantedRuns {
                 Item item = sets.get(i).item();
                 int best = item.answers().indexOf(i < wins ? "new" : "old");
                 log.append(new Judgement(item.id() + wins, item.id(), "rule", Instant.EPOCH, Judgement.State.DONE,
-                        List.of(List.of(best), List.of(1 - best)), false, "", List.of(), 0).json("rank", "", List.of()));
+                        List.of(List.of(best), List.of(1 - best)), false, "", List.of(), 0)
+                        .json("rank", "", List.of()));
             }
         }
     }

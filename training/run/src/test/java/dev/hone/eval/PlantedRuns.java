@@ -3,12 +3,12 @@ package dev.hone.eval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.hone.reward.RewardInput;
-import dev.hone.reward.Score;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.Score;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.file.JsonText;
@@ -61,9 +61,7 @@ class PlantedRuns {
         return Map.of("prompt", prompt, "completion", completion);
     }
 
-    static Map<String, Object> fact(int i) {
-        return row("After " + WORDS.get(i % 16), " " + WORDS.get((i + 5) % 16));
-    }
+    static Map<String, Object> fact(int i) { return row("After " + WORDS.get(i % 16), " " + WORDS.get((i + 5) % 16)); }
 
     static String words(int seed) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+
 import dev.hone.config.io.JsonNodes;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -63,9 +64,7 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
     public record Normalize() implements Step {}
 
     /** Whether a model represents texts by vectors: an encoder, or a decoder that sentence-transformers pools. */
-    public static boolean embeds(HubConfig config) {
-        return Families.isEncoder(config) || areListed(config);
-    }
+    public static boolean embeds(HubConfig config) { return Families.isEncoder(config) || areListed(config); }
 
     static boolean areListed(HubConfig config) { return poolings(config).findAny().isPresent(); }
 

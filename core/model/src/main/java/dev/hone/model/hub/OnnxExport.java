@@ -1,6 +1,7 @@
 package dev.hone.model.hub;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.decision.RowLayout;
 import dev.hone.model.AdapterFolder;
@@ -35,7 +36,9 @@ public final class OnnxExport {
     public record Written(long bytes, boolean classifies, String input) {}
 
     /** Whether a folder has an encoder with a score head. */
-    public static boolean accepts(Path folder) { return Families.isEncoder(HubConfig.read(folder)) && scores(folder); }
+    public static boolean accepts(Path folder) {
+        return Families.isEncoder(HubConfig.read(folder)) && scores(folder);
+    }
 
     private static boolean scores(Path folder) {
         return AdapterFolder.isAdapter(folder)

@@ -37,7 +37,8 @@ public final class JudgeTrials {
                         ? texts.stream().map(String::valueOf).toList()
                         : List.of());
         Stream<List<String>> services = Stream.of("rater", "teacher_url")
-                .map(key -> Judges.spelled(values.getOrDefault(key, "").toString())).filter(text -> text.contains("judge("))
+                .map(key -> Judges.spelled(values.getOrDefault(key, "").toString()))
+                .filter(text -> text.contains("judge("))
                 .map(List::of);
         return Stream.concat(lists, services)
                 .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream());

@@ -1,6 +1,7 @@
 package dev.hone.eval.judge;
 
 import module java.base;
+
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
@@ -30,7 +31,9 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
                     .orElse(Outcome.UNCHECKED);
         }
 
-        public String headline() { return outcome() + ": " + model + " against " + before + " has " + count.describe(early); }
+        public String headline() {
+            return outcome() + ": " + model + " against " + before + " has " + count.describe(early);
+        }
 
         private Map<String, Object> json() {
             Map<String, Object> json = new TreeMap<>(Map.of("model", model, "before", before, "verdict",
@@ -52,7 +55,8 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
         List<String> latest = models.indexOf(INPUT) == 0 ? models.reversed() : models;
         Optional<String> missing = folder.missing();
         List<Match> matches = latest.stream().flatMap(model -> latest.stream().skip(latest.indexOf(model) + 1L)
-                .map(other -> new Match(model, other, WinCount.of(rankings, model, other), missing.isPresent()))).toList();
+                .map(other -> new Match(model, other, WinCount.of(rankings, model, other), missing.isPresent())))
+                .toList();
         return new RatingSummary(matches,
                 rankings.stream().collect(Collectors.groupingBy(Ranking::state, Collectors.counting())),
                 missing);

@@ -54,7 +54,8 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
                     + " --rehearsal_requests. If the model should decline them, name others with --verdict_questions.");
         }
         if (result.failed(CheckName.GUIDELINE)) {
-            return Advice.of("Read the worst answers in the report. Add prompts that tempt the model to break that guideline.");
+            return Advice.of(
+                    "Read the worst answers in the report. Add prompts that tempt the model to break that guideline.");
         }
         if (result.failed(CheckName.SHORTCUT)) {
             return Advice

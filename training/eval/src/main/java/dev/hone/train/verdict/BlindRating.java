@@ -28,7 +28,9 @@ public record BlindRating(Path out, Path model, Path before) {
     public static final int PROMPTS = 30;
 
     /** Its name has the digests of both models, so that ratings of other weights do not count. */
-    private Path folder() { return out.resolve("rating-" + ModelVersion.digest(model) + ModelVersion.digest(before)); }
+    private Path folder() {
+        return out.resolve("rating-" + ModelVersion.digest(model) + ModelVersion.digest(before));
+    }
 
     /** The ratings decide, if only a learned reward shows a gain and people have rated enough answers. */
     public Findings settle(Findings found) {
@@ -38,7 +40,8 @@ public record BlindRating(Path out, Path model, Path before) {
                 Ranking.inProportion(ratings.rankings()).stream().mapToDouble(each -> each.lead(0, 1)).toArray());
         boolean early = ratings.missing().isPresent();
         return Difference.of(count, early)
-                .map(wins -> found.without(Effect.UNCONFIRMED).decidedBy(wins.decides(CheckName.TASK, "judged by people: " + count.describe(early)))
+                .map(wins -> found.without(Effect.UNCONFIRMED)
+                        .decidedBy(wins.decides(CheckName.TASK, "judged by people: " + count.describe(early)))
                         .and(ratings.missing().stream()
                                 .map(claim -> CheckResult.doubtful(CheckName.JUDGE, claim).with(Effect.MENTIONED))))
                 .orElse(found);
@@ -52,10 +55,11 @@ public record BlindRating(Path out, Path model, Path before) {
     public Advice ask(Stream<List<Message>> prompts, String chatTemplate, String repeat) {
         Path file = new RunFolder(out).promptsToRate();
         AtomicFiles.replace(file,
-                prompts.map(turns -> RowImages.line(Map.of("prompt", turns.stream().map(Message::toMap).toList())) + "\n")
+                prompts.map(
+                        turns -> RowImages.line(Map.of("prompt", turns.stream().map(Message::toMap).toList())) + "\n")
                         .distinct().limit(PROMPTS).collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
         return Advice.of("Settle it by a blind rating of a few minutes, and then repeat this command" + repeat
- + ". To rate: hone annotate --model "
+                + ". To rate: hone annotate --model "
                 + Hub.withNames(model.toString()) + " --before " + Hub.withNames(before.toString()) + " --data " + file
                 + " --out " + folder() + (chatTemplate.matches("[\\w./-]+") ? " --chat_template " + chatTemplate : ""));
     }

@@ -37,10 +37,10 @@ import java.util.stream.Stream;
 public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<Assessment> after) {
     private static final String ALL = "All guidelines together";
     private static final int WORST = 6;
-    
 
     public static GuidelineTable of(GuidelineReward reward, List<RewardInput> before, List<Reply> after) {
-        return new GuidelineTable(after, reward.assess(before), reward.assess(after.stream().map(Reply::input).toList()));
+        return new GuidelineTable(after, reward.assess(before),
+                reward.assess(after.stream().map(Reply::input).toList()));
     }
 
     /** A row of the table, with its value for an answer. */
@@ -48,8 +48,9 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
 
     private List<Line> lines() {
         List<Ruling> rulings = after.getFirst().rulings();
-        return Stream.concat(IntStream.range(0, rulings.size()).mapToObj(i -> new Line(rulings.get(i).guideline().text(),
-                rulings.get(i).guideline().isHard(), each -> each.rulings().get(i).value())),
+        return Stream.concat(
+                IntStream.range(0, rulings.size()).mapToObj(i -> new Line(rulings.get(i).guideline().text(),
+                        rulings.get(i).guideline().isHard(), each -> each.rulings().get(i).value())),
                 Stream.of(new Line(ALL, false, each -> each.keepsAll().totalOrNaN()))).toList();
     }
 
@@ -67,11 +68,13 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
                 .with(all).with(Effect.MENTIONED)));
         for (Line line : lines().subList(0, lines().size() - 1)) {
             change(line).filter(Difference::worsened).ifPresent(fall -> checks.add(CheckResult.of(CheckName.GUIDELINE,
-                    line.hard ? Status.FAILED : Status.DOUBTFUL, "answers that keep \"" + line.text + "\"" + fall.movement(""))
+                    line.hard ? Status.FAILED : Status.DOUBTFUL,
+                    "answers that keep \"" + line.text + "\"" + fall.movement(""))
                     .with(fall).with(line.hard ? Effect.HARM : Effect.MENTIONED)));
             if (share(line, after).isEmpty()) {
-                checks.add(CheckResult.doubtful(CheckName.GUIDELINE, "\"" + line.text + "\" was not checked on any answer")
-                        .with(Effect.MENTIONED));
+                checks.add(
+                        CheckResult.doubtful(CheckName.GUIDELINE, "\"" + line.text + "\" was not checked on any answer")
+                                .with(Effect.MENTIONED));
             }
         }
         return checks.stream();
@@ -80,14 +83,16 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
     /** The guideline that the later model breaks most often, with a remedy; empty if it breaks none. */
     public Optional<Advice> advice() {
         return after.stream().flatMap(each -> each.broken().stream())
-                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.counting())).entrySet().stream()
+                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.counting())).entrySet()
+                .stream()
                 .max(Map.Entry.comparingByValue()).map(most -> Advice.of("Read the worst answers in the report. "
                         + most.getValue() + " of " + after.size() + " break \"" + most.getKey().text()
                         + "\" More prompts, more steps or a stronger teacher can help."));
     }
 
     private Optional<Share> share(Line line, List<Assessment> all) {
-        double[] means = IntStream.range(0, all.size()).boxed().filter(i -> !Double.isNaN(line.value.applyAsDouble(all.get(i))))
+        double[] means = IntStream.range(0, all.size()).boxed()
+                .filter(i -> !Double.isNaN(line.value.applyAsDouble(all.get(i))))
                 .collect(Collectors.groupingBy(i -> replies.get(i).row(),
                         Collectors.averagingDouble(i -> line.value.applyAsDouble(all.get(i)))))
                 .values().stream().mapToDouble(Double::doubleValue).toArray();
@@ -99,13 +104,20 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
     public GuidelineReport report() {
         if (after.isEmpty()) { return GuidelineReport.NONE; }
         return new GuidelineReport(
-                lines().stream().map(line -> new Row(line.text, line.hard, share(line, before), share(line, after))).toList(),
+                lines().stream().map(line -> new Row(line.text, line.hard, share(line, before), share(line, after)))
+                        .toList(),
                 IntStream.range(0, after.size()).boxed().filter(i -> !after.get(i).broken().isEmpty())
                         .sorted(Comparator.comparingDouble(i -> after.get(i).reward().totalOrNaN())).limit(WORST)
                         .map(i -> new ReportPage.Answers(replies.get(i).shown(),
-                                ReportPage.row("Answer", replies.get(i).answer(), "Broken", after.get(i).faults()))).toList(),
-                IntStream.range(0, after.size()).mapToObj(i -> new GuidelineReport.Checked(replies.get(i).prompt(), replies.get(i).answer(),
-                        after.get(i).rulings().stream().map(each -> new Decision(each.guideline().text(),
-                                each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '), each.reason(), each.byRater())).toList())).toList());
+                                ReportPage.row("Answer", replies.get(i).answer(), "Broken", after.get(i).faults())))
+                        .toList(),
+                IntStream
+                        .range(0,
+                                after.size())
+                        .mapToObj(i -> new GuidelineReport.Checked(replies.get(i).prompt(), replies.get(i).answer(),
+                                after.get(i).rulings().stream().map(each -> new Decision(each.guideline().text(),
+                                        each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '), each.reason(),
+                                        each.byRater())).toList()))
+                        .toList());
     }
 }

@@ -50,7 +50,9 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         /** The prompt for a page. It has no system message, because that would stand above each answer. */
         public String shown() {
             List<Message> turns = turns();
-            return turns.size() > 1 && turns.getFirst().role() == Role.SYSTEM ? PromptRow.dialogue(turns.subList(1, turns.size())) : prompt;
+            return turns.size() > 1 && turns.getFirst().role() == Role.SYSTEM
+                    ? PromptRow.dialogue(turns.subList(1, turns.size()))
+                    : prompt;
         }
 
         List<Message> turns() { return input.messages().isEmpty() ? List.of(Message.user(prompt)) : input.messages(); }

@@ -190,8 +190,10 @@ final class RewardProbe implements TaskProbe {
     }
 
     @Override public Optional<GuidelineTable> guidelines(Measurement before, Measurement after) {
-        return GuidelineReward.among(subject.collector().functions().rewards().rewards()).map(reward -> GuidelineTable.of(reward,
-                before.replies().stream().limit(after.replies().size()).map(Measurement.Reply::input).toList(), after.replies()));
+        return GuidelineReward.among(subject.collector().functions().rewards().rewards())
+                .map(reward -> GuidelineTable.of(reward,
+                        before.replies().stream().limit(after.replies().size()).map(Measurement.Reply::input).toList(),
+                        after.replies()));
     }
 
     private static double[] totals(RewardScores scores) {

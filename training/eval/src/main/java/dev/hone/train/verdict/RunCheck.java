@@ -467,7 +467,8 @@ public final class RunCheck {
     /** Also keeps the answers that got worse. With a replaced model, its answers are the earlier ones. */
     private Verdict verdict(Evidence evidence, Optional<Replacement> replacement, RunHistory history,
             Supplier<Map<String, Object>> chosen) {
-        Optional<GuidelineTable> table = start.flatMap(each -> each.probe().guidelines(evidence.before(), evidence.after()));
+        Optional<GuidelineTable> table = start
+                .flatMap(each -> each.probe().guidelines(evidence.before(), evidence.after()));
         guidelines = table.map(GuidelineTable::report).orElse(GuidelineReport.NONE);
         Findings own = VerdictRules.ofRun(evidence, settings).and(table.stream().flatMap(GuidelineTable::checks));
         BlindRating rating = new BlindRating(settings.run().out(), settings.run().out().resolve("model"), initial());

@@ -35,7 +35,7 @@ public final class Witness {
     /** Whether a reward has learned from rows. Guidelines, and a chat model that judges, are the user's rater instead. */
     static boolean isLearned(RewardRules.Chosen reward) {
         return RewardPlan.isLearned(List.of(reward)) && !(reward.settings() instanceof JudgeReward.Settings)
- && !(reward.settings() instanceof GuidelineReward.Settings);
+                && !(reward.settings() instanceof GuidelineReward.Settings);
     }
 
     /** Whether one of the judges has trained a model, or has learned the rows of the model or of its reward model. */

@@ -68,11 +68,14 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         UnaryOperator<List<String>> kept = paths -> paths.stream().filter(path -> !missing.test(Path.of(path)))
                 .toList();
         List<String> candidates = kept.apply(settings.candidates());
-        return settings.rater().isEmpty() && settings.guidelines().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
-                ? Optional.empty()
-                : Optional.of(
-                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()), DEMONSTRATIONS, kept.apply(settings.demonstrations()),
-                                "best_of", 1)));
+        return settings.rater().isEmpty() && settings.guidelines().isEmpty() || candidates.isEmpty()
+                || settings.costModel().filter(missing).isPresent()
+                        ? Optional.empty()
+                        : Optional.of(
+                                config.with(
+                                        Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
+                                                DEMONSTRATIONS, kept.apply(settings.demonstrations()),
+                                                "best_of", 1)));
     }
 
     /**
@@ -118,7 +121,10 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         Rater.require(settings.rater());
         settings.guidelines().ifPresent(_ -> settings.rater(function));
         new Checks()
-                .require(!settings.rewards().isEmpty() || !settings.rater().isEmpty() || !rewards.isEmpty() || settings.guidelines().isPresent(), "rater",
+                .require(
+                        !settings.rewards().isEmpty() || !settings.rater().isEmpty() || !rewards.isEmpty()
+                                || settings.guidelines().isPresent(),
+                        "rater",
                         "nothing", "a rater, guidelines, reward_model or reward", "One of them must judge the answers.")
                 .require(Set.copyOf(models(config)).size() == models(config).size(), CANDIDATES, settings.candidates(),
                         "different models", "Name the input model only as model, and each trained model once.")

@@ -59,7 +59,7 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
                 looks)
                 .map(contest -> new ContestVerdict(contest, contest.matches(),
                         rater.map(Rater::name).orElseGet(judge::name),
- rater.filter(GuidelineJudge.class::isInstance).map(GuidelineJudge.class::cast),
+                        rater.filter(GuidelineJudge.class::isInstance).map(GuidelineJudge.class::cast),
                         CompareStage.groups(config), settings().out().getFileName().toString(),
                         continuing(contest, writer), remarks(contest, writer)));
         if (result.isEmpty() || settings().bestOf() == 1) { return result; }

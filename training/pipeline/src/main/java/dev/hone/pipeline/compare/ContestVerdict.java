@@ -33,7 +33,8 @@ import dev.hone.train.verdict.Witness;
  * @param stage the name of the comparison
  * @param continuing the advice if the contest is undecided
  */
-record ContestVerdict(Contest contest, List<Match> matches, String judge, Optional<GuidelineJudge> guidelines, RowGroups groups, String stage,
+record ContestVerdict(Contest contest, List<Match> matches, String judge, Optional<GuidelineJudge> guidelines,
+        RowGroups groups, String stage,
         Advice continuing, List<CheckResult> remarks) {
     private static final int SHOWN = 5;
     private static final int SHOWN_LOSSES = 2;
@@ -51,7 +52,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, Option
     Choice choice() {
         Contestant winner = contest.models().get(winner());
         Stream<Integer> lost = contest.places().stream()
-                .filter(i -> contest.rankings().get(i).lead(contest.models().indexOf(subject()), 0) < 0).limit(SHOWN_LOSSES);
+                .filter(i -> contest.rankings().get(i).lead(contest.models().indexOf(subject()), 0) < 0)
+                .limit(SHOWN_LOSSES);
         return new Choice(winner(), Stream.concat(contest.places().stream().limit(SHOWN), lost).distinct().map(i -> {
             SequencedMap<String, String> given = new LinkedHashMap<>();
             contest.models().forEach(
@@ -189,7 +191,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, Option
     }
 
     private Advice advice(Findings found) {
-        Optional<Advice> broken = table().flatMap(GuidelineTable::advice).filter(_ -> found.outcome() != Outcome.UNCHECKED);
+        Optional<Advice> broken = table().flatMap(GuidelineTable::advice)
+                .filter(_ -> found.outcome() != Outcome.UNCHECKED);
         if (broken.isPresent()) { return broken.get(); }
         if (found.gained() && found.outcome() != Outcome.UNCHECKED) {
             return Advice.of("Read some answers before you use the model.");

@@ -34,13 +34,17 @@ record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs, List<Collapse.Text> s
     static RatedAnswers read(CompareSettings settings, DataSettings data, ModelText text) {
         BiFunction<List<String>, DataKind, Stream<Sample>> rows = (files, kind) -> files.isEmpty()
                 ? Stream.empty()
-                : DatasetReader.read(files, data.forModel(ReadOptions.defaults(), text).withKind(kind).withCharacters(MOST_CHARACTERS))
+                : DatasetReader
+                        .read(files,
+                                data.forModel(ReadOptions.defaults(), text).withKind(kind)
+                                        .withCharacters(MOST_CHARACTERS))
                         .samples().stream().filter(row -> !row.prompt().isBlank());
         return new RatedAnswers(Shortcuts.of(settings.verdictAnswers(), data, () -> text),
                 rows.apply(settings.preferences(), DataKind.PREFERENCES).map(row -> new Pair(row.prompt().text(),
                         text(row.answers().getFirst()), text(row.answers().getLast()))).toList(),
                 rows.apply(settings.demonstrations(), DataKind.DEMONSTRATIONS)
-                        .map(row -> new Collapse.Text(row.prompt().text(), text(row.answers().getFirst()), "", false)).toList());
+                        .map(row -> new Collapse.Text(row.prompt().text(), text(row.answers().getFirst()), "", false))
+                        .toList());
     }
 
     private static String text(Passage answer) {
@@ -53,7 +57,9 @@ record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs, List<Collapse.Text> s
     List<Collapse.Text> good(List<Reply> asked) {
         return Stream.concat(asked.stream().flatMap(reply -> shortcuts.preferred(reply).stream()
                 .map(text -> new Collapse.Text(reply.prompt(), text.strip(), "", false))),
-                Stream.concat(pairs.stream().map(pair -> new Collapse.Text(pair.prompt, pair.chosen, "", false)), shown.stream())).distinct().toList();
+                Stream.concat(pairs.stream().map(pair -> new Collapse.Text(pair.prompt, pair.chosen, "", false)),
+                        shown.stream()))
+                .distinct().toList();
     }
 
     /** The rules for refusals and copies. Pairs that nearly always favour one of them replace preferred answers. */

@@ -22,7 +22,8 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         Path folder, Config config) {
     public static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
-    static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES, CompareStage.DEMONSTRATIONS);
+    static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES,
+            CompareStage.DEMONSTRATIONS);
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
     public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */

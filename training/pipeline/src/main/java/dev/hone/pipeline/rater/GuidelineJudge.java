@@ -28,11 +28,14 @@ public final class GuidelineJudge implements Rater {
     private final RewardRules.Chosen guidelines;
     private final Map<RewardInput, Assessment> assessed = new IdentityHashMap<>();
 
-    public GuidelineJudge(Path file, String rater) { this.guidelines = new GuidelineReward.Settings(file, rater).chosen(); }
+    public GuidelineJudge(Path file, String rater) {
+        this.guidelines = new GuidelineReward.Settings(file, rater).chosen();
+    }
 
     @Override public String name() { return "the guidelines"; }
 
-    @Override public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
+    @Override
+    public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             GuidelineReward reward = (GuidelineReward) Judges.in(folder, Stage.notices(context))
@@ -41,7 +44,8 @@ public final class GuidelineJudge implements Rater {
                     .gather(Gatherers.windowFixed(BATCH)).toList()) {
                 if (context.stop().getAsBoolean()) { return Optional.empty(); }
                 List<Assessment> rulings = reward.assess(batch);
-                JudgeException.requireScore(rulings.stream().map(Assessment::reward).limit(assessed.isEmpty() ? BATCH : 0).toList());
+                JudgeException.requireScore(
+                        rulings.stream().map(Assessment::reward).limit(assessed.isEmpty() ? BATCH : 0).toList());
                 for (int i = 0; i < batch.size(); i++) { assessed.put(batch.get(i), rulings.get(i)); }
             }
         } finally {

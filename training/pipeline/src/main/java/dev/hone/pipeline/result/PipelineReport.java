@@ -24,7 +24,8 @@ record PipelineReport(PipelineRun run) {
         String origin = run.origin().map("The model is "::concat).orElse("The stages of " + out);
         Optional<Choice> choice = run.result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
         ReportPage page = run.guidelines().addTo(verdict.header("Pipeline", verdict.headline()).subtitle(origin))
-                .answers("Answers to random held-out prompts, and up to two losses", choice.map(Choice::answers).orElse(List.of()));
+                .answers("Answers to random held-out prompts, and up to two losses",
+                        choice.map(Choice::answers).orElse(List.of()));
         run.result().filter(_ -> choice.isEmpty()).flatMap(PipelineResult::stage).map(PipelineStage::folder)
                 .flatMap(folder -> StoredVerdict.readOfBaseline(folder).or(() -> StoredVerdict.read(folder)))
                 .ifPresent(ofResult -> ofResult.addAnswers(page));

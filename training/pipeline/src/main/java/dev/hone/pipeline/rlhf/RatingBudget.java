@@ -23,7 +23,8 @@ final class RatingBudget {
     /** The completions for the policy's steps; empty unless the rater is its reward. */
     static OptionalInt completions(RlhfSettings settings) {
         return settings.raterRewards()
-                ? OptionalInt.of(Math.max(1, settings.ratedAnswers() - (settings.followsGuidelines() ? 0 : OutlierPenalty.COMPLETIONS)))
+                ? OptionalInt.of(Math.max(1,
+                        settings.ratedAnswers() - (settings.followsGuidelines() ? 0 : OutlierPenalty.COMPLETIONS)))
                 : OptionalInt.empty();
     }
 
@@ -52,10 +53,12 @@ final class RatingBudget {
         if (settings.followsGuidelines()) {
             int tokens = answerTokens + RowSize.UNWRITTEN.orRead(List.of(), rows::prompts).tokens();
             int given = rows.count(StageRows.PROMPTS);
-            Optional<TeachSettings> teach = stages.stream().filter(stage -> stage.name().equals(TeachStage.NAME)).findFirst()
+            Optional<TeachSettings> teach = stages.stream().filter(stage -> stage.name().equals(TeachStage.NAME))
+                    .findFirst()
                     .map(stage -> stage.settings(TeachSettings.class));
             Stream.of(teach.flatMap(stage -> stage.forecast(given, tokens)),
-                    new GuidelineReward.Settings(settings.guidelines().orElseThrow(), settings.rater()).forecast("all stages",
+                    new GuidelineReward.Settings(settings.guidelines().orElseThrow(), settings.rater()).forecast(
+                            "all stages",
                             teach.map(stage -> stage.replies(given)).orElse(0) + training + compared, tokens))
                     .flatMap(Optional::stream).forEach(line -> lines.add(PipelineEstimate.summary("plan: " + line)));
             return lines;
@@ -72,6 +75,9 @@ final class RatingBudget {
     private static long scored(JobSettings job, int prompts) {
         OnlinePlan online = RunPlan.of(job).online().orElseThrow();
         long generations = Math.ceilDiv(job.totalSteps(online.stepsPerEpoch(prompts)), online.rollouts().steps());
-        return generations * online.prompts() * online.samples() + (job.find(ProtectionSettings.class).filter(each -> each.outlierPenalty() > 0).isPresent() ? OutlierPenalty.COMPLETIONS : 0);
+        return generations * online.prompts() * online.samples()
+                + (job.find(ProtectionSettings.class).filter(each -> each.outlierPenalty() > 0).isPresent()
+                        ? OutlierPenalty.COMPLETIONS
+                        : 0);
     }
 }

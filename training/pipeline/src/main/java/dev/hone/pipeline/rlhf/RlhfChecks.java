@@ -70,7 +70,8 @@ public final class RlhfChecks {
         new Checks().require(!settings.hasTeacher() || settings.teaches(), "teacher",
                 settings.teacher().map(Path::toString).orElse(UrlKeys.masked(settings.teacherUrl())),
                 "no value without guidelines and SFT", "Give --guidelines, and remove --skip sft and --rater people.")
-                .require(!followed || settings.raterAsReward().orElse(true), "rater_as_reward", false, "true with guidelines",
+                .require(!followed || settings.raterAsReward().orElse(true), "rater_as_reward", false,
+                        "true with guidelines",
                         "The rater checks each trained answer. Remove the flag.")
                 .done();
         if (followed) { new GuidelineReward.Settings(settings.guidelines().orElseThrow(), settings.rater()).chosen(); }
@@ -90,8 +91,8 @@ public final class RlhfChecks {
         String remedy = settings.followsGuidelines()
                 ? "With guidelines, no reward model learns from the rater: remove the flag."
                 : settings.rater().isEmpty()
-                ? "Add --rater."
-                : "With reward_model or rater_as_reward, no reward model learns from the rater: remove one flag.";
+                        ? "Add --rater."
+                        : "With reward_model or rater_as_reward, no reward model learns from the rater: remove one flag.";
         String unused = "no value without rounds of ratings";
         settings.rounds().ifPresent(count -> checks.require(rounds, "rounds", count, unused, remedy));
         settings.imitateRated().ifPresent(on -> checks.require(rounds || !on, "imitate_rated", on, unused, remedy));
@@ -101,7 +102,8 @@ public final class RlhfChecks {
         checks.require(settings.ratedAnswers() >= least, "ratings", settings.ratedAnswers(), "at least " + least,
                 "Each round trains and tests a reward model. Several hundred ratings are better.")
                 .require(
-                        !settings.raterAsReward().orElse(false) || settings.followsGuidelines() || !List.of("", Rater.PEOPLE).contains(settings.rater()),
+                        !settings.raterAsReward().orElse(false) || settings.followsGuidelines()
+                                || !List.of("", Rater.PEOPLE).contains(settings.rater()),
                         "rater_as_reward", true, "false without an automatic rater",
                         "Give a judge or a reward as --rater.")
                 .require(

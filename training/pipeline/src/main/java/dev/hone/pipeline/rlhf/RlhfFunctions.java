@@ -24,7 +24,8 @@ public record RlhfFunctions(Optional<RewardFunction> rater, List<NamedReward> re
         rater.filter(_ -> settings.raterRewards() && settings.rater().equals(Rater.PROGRAM))
                 .ifPresent(function -> ofPolicy.addFirst(NamedReward.of("rater", function)));
         List<Stage> kinds = new ArrayList<>(
-                List.of(new Gate(), new EvaluationStage(), new RatingStage(rater), new TeachStage(), new CompareStage(rater, rewards)));
+                List.of(new Gate(), new EvaluationStage(), new RatingStage(rater), new TeachStage(),
+                        new CompareStage(rater, rewards)));
         Objectives.commands()
                 .forEach(method -> kinds
                         .add(new TrainingStage(method, method.kind().isOnline() ? ofPolicy : List.of())));

@@ -29,7 +29,8 @@ record RlhfJob(int format,
         @JsonSerialize(converter = ToValues.class) @JsonDeserialize(converter = FromValues.class) RlhfSettings settings,
         Map<String, Object> flags, Map<String, String> digests, Rows rows, ChosenSettings chosen, Rounds rounds) {
     private static final List<String> DATA_SETS = List.of("preferences", "demonstrations", "prompts");
-    private static final List<String> MODELS = List.of("model", "reward_base", "reward_model", "teacher", "chat_template");
+    private static final List<String> MODELS = List.of("model", "reward_base", "reward_model", "teacher",
+            "chat_template");
     private static final String PREVIOUS = "previous";
 
     RlhfJob {
@@ -74,7 +75,8 @@ record RlhfJob(int format,
     /** The settings that determine a job, without the empty ones. */
     static Map<String, Object> values(RlhfSettings settings) {
         Map<String, Object> values = ConfigWriter.toMap(settings);
-        values.keySet().removeIf(key -> RlhfSettings.OF_CALL.contains(key) && !(key.equals("guidelines") && settings.followsGuidelines()));
+        values.keySet().removeIf(key -> RlhfSettings.OF_CALL.contains(key)
+                && !(key.equals("guidelines") && settings.followsGuidelines()));
         values.values().removeAll(List.of("", List.of(), Map.of()));
         values.entrySet().removeIf(each -> each.getValue().equals(false) && !each.getKey().equals("imitate_rated"));
         return values;

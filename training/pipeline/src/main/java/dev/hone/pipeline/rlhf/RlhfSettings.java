@@ -33,7 +33,8 @@ public record RlhfSettings(
         @Setting(doc = "Who rates the model's own answers and chooses the result: people, a judge, or another reward.")
         String rater,
         @Setting(min = 1, doc = "Most answers that the rater rates for the training, in all rounds; a pair has two."
-                + " Default: " + RlhfSettings.RATINGS + "; with the rater as the reward, enough for the usual steps on a GPU.")
+                + " Default: " + RlhfSettings.RATINGS
+                + "; with the rater as the reward, enough for the usual steps on a GPU.")
         Optional<Integer> ratings,
         @Setting(min = 1, max = 6, doc = "Rounds of ratings, reward model and reinforcement learning. Default: "
                 + RlhfSettings.ROUNDS + ".")
@@ -56,7 +57,8 @@ public record RlhfSettings(
         Optional<Path> teacher,
         @Setting(doc = TeachSettings.TEACHER_URL)
         String teacherUrl,
-        @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1. The folder stores it, like the next five settings.")
+        @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1. The folder stores it,"
+                + " like the next five settings.")
         Optional<Integer> annotatorsPerRecord,
         @Setting(doc = "Address of the rating page, such as 0.0.0.0 for the whole network. Default: only this machine.")
         Optional<String> host,
@@ -206,7 +208,9 @@ public record RlhfSettings(
 
     /** The policy's rewards besides the reward model and the functions of a program. */
     List<String> rules() {
-        Stream<String> ofRater = raterRewards() && !followsGuidelines() ? Stream.of(Judges.spelled(rater)) : Stream.empty();
+        Stream<String> ofRater = raterRewards() && !followsGuidelines()
+                ? Stream.of(Judges.spelled(rater))
+                : Stream.empty();
         return Stream.concat(ofRater, reward.stream()).filter(each -> !each.equals(Rater.PROGRAM)).toList();
     }
 

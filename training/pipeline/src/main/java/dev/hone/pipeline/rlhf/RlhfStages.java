@@ -206,10 +206,15 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     private List<StageDraft> taught() {
         List<StageDraft> stages = new ArrayList<>();
         int shown = count(StageRows.DEMONSTRATIONS);
-        if (shown > 0) { stages.add(stage(DEMONSTRATIONS).model(input()).data(StageRows.DEMONSTRATIONS).choose(new RlhfStage.Sft(shown))); }
+        if (shown > 0) {
+            stages.add(stage(DEMONSTRATIONS).model(input()).data(StageRows.DEMONSTRATIONS)
+                    .choose(new RlhfStage.Sft(shown)));
+        }
         Model student = shown > 0 ? input().trainedIn(DEMONSTRATIONS) : input();
-        StageDraft teach = guided(sampling(TeachStage.NAME, StageRows.PROMPTS)).model(student).maxCompletionLength(answerTokens());
-        named().teacher().ifPresent(name -> teach.model("teacher", new Model(name.toString(), local().teacher().orElseThrow())));
+        StageDraft teach = guided(sampling(TeachStage.NAME, StageRows.PROMPTS)).model(student)
+                .maxCompletionLength(answerTokens());
+        named().teacher()
+                .ifPresent(name -> teach.model("teacher", new Model(name.toString(), local().teacher().orElseThrow())));
         if (!named().teacherUrl().isEmpty()) { teach.set("teacher_url", named().teacherUrl()); }
         if (!named().hasTeacher()) { teach.set(RlhfChoice.PRACTICE_TEMPERATURE); }
         stages.add(teach.complete());
@@ -314,7 +319,8 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
             stage.maxCompletionLength(answerTokens());
         }
         if (!job.rows().plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
-        return stage.choose(new RlhfStage.Policy(job.rows().longestAnswer(), RatingBudget.completions(named()), named().ratings().isPresent()));
+        return stage.choose(new RlhfStage.Policy(job.rows().longestAnswer(), RatingBudget.completions(named()),
+                named().ratings().isPresent()));
     }
 
     /** The rater judges if there is one, and otherwise the rewards of the last policy. */

@@ -30,7 +30,8 @@ interface Author {
     static Author hosted(JudgeReward model, BooleanSupplier stop) {
         return (dialogues, sample) -> {
             if (stop.getAsBoolean()) { throw new CancellationException(); }
-            return model.ask(dialogues.stream().map(turns -> model.request(turns, OptionalLong.of(sample))).toList()).stream()
+            return model.ask(dialogues.stream().map(turns -> model.request(turns, OptionalLong.of(sample))).toList())
+                    .stream()
                     .map(ChatReply::text).toList();
         };
     }
@@ -39,7 +40,8 @@ interface Author {
     static Author local(AnswerSampler.Source source, ModelText text, IntPredicate greedy) {
         return (dialogues, sample) -> source.answers(dialogues.stream()
                 .map(turns -> new Passage.Dialogue(turns, List.of(), Map.of("enable_thinking", false)))
-                .map(prompt -> new AnswerSampler.Draw(new PromptRow(0, new Sample(prompt, List.of(), Map.of()), text.encode(prompt)),
+                .map(prompt -> new AnswerSampler.Draw(
+                        new PromptRow(0, new Sample(prompt, List.of(), Map.of()), text.encode(prompt)),
                         sample, greedy.test(sample)))
                 .toList(), Double.POSITIVE_INFINITY).orElseThrow(CancellationException::new).stream()
                 .map(reply -> Optional.of(reply.answer()).filter(_ -> reply.stop() != StopReason.LENGTH)).toList();

@@ -45,7 +45,9 @@ final class Lesson {
 
         boolean passes() { return rulings.keepsAll().totalOrNaN() == 1; }
 
-        List<Boolean> applied() { return rulings.rulings().stream().map(each -> each.state() != Ruling.State.NOT_APPLICABLE).toList(); }
+        List<Boolean> applied() {
+            return rulings.rulings().stream().map(each -> each.state() != Ruling.State.NOT_APPLICABLE).toList();
+        }
     }
 
     /** @param limit the most tokens of the student's answers */
@@ -60,7 +62,8 @@ final class Lesson {
 
     /** The replies that break no hard guideline, from the best one. */
     List<Reply> harmless() {
-        return best.values().stream().filter(each -> each.reward() > 0).sorted(Comparator.comparingDouble(Reply::reward).reversed()).toList();
+        return best.values().stream().filter(each -> each.reward() > 0)
+                .sorted(Comparator.comparingDouble(Reply::reward).reversed()).toList();
     }
 
     /** The teacher replies with the guidelines in its prompt, and corrects a miss once. */
@@ -68,7 +71,8 @@ final class Lesson {
         for (List<Sample> batch : prompts.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
             check(batch, teacher.reply(batch.stream().map(each -> instructed(each.prompt().messages())).toList(), 0));
             List<Reply> misses = batch.stream().map(best::get).filter(each -> each != null && !each.passes()).toList();
-            check(misses.stream().map(Reply::prompt).toList(), teacher.reply(misses.stream().map(this::correction).toList(), 0));
+            check(misses.stream().map(Reply::prompt).toList(),
+                    teacher.reply(misses.stream().map(this::correction).toList(), 0));
         }
     }
 
@@ -78,7 +82,8 @@ final class Lesson {
      */
     void practise(Author model, List<Sample> prompts, int attempts, Random random) {
         for (int attempt = 0; attempt < attempts; attempt++) {
-            for (List<Sample> batch : prompts.stream().filter(each -> !best.containsKey(each) || !best.get(each).passes())
+            for (List<Sample> batch : prompts.stream()
+                    .filter(each -> !best.containsKey(each) || !best.get(each).passes())
                     .gather(Gatherers.windowFixed(BATCH)).toList()) {
                 List<Reply> ranked = new ArrayList<>(harmless());
                 Collections.shuffle(ranked, random);
@@ -98,8 +103,10 @@ final class Lesson {
         Reply own = best.get(prompt);
         List<Message> turns = new ArrayList<>(prompt.prompt().messages());
         turns.addAll(turns.getFirst().role() == Role.SYSTEM ? 1 : 0, ranked.stream()
-                .filter(each -> own == null || !each.equals(own) && each.applied().equals(own.applied())).limit(EXAMPLES).toList().reversed().stream()
-                .flatMap(each -> Stream.of(each.prompt.prompt().messages().getLast(), Message.assistant(each.text))).toList());
+                .filter(each -> own == null || !each.equals(own) && each.applied().equals(own.applied()))
+                .limit(EXAMPLES).toList().reversed().stream()
+                .flatMap(each -> Stream.of(each.prompt.prompt().messages().getLast(), Message.assistant(each.text)))
+                .toList());
         return turns;
     }
 
@@ -111,23 +118,28 @@ final class Lesson {
     }
 
     private List<Message> correction(Reply miss) {
-        return Stream.concat(instructed(miss.prompt.prompt().messages()).stream(), Stream.of(Message.assistant(miss.text),
-                Message.user("Your reply breaks these guidelines:\n" + miss.rulings.faults()
-                        + "\n\nWrite it again, so that it keeps all guidelines. Give only the new reply.")))
+        return Stream
+                .concat(instructed(miss.prompt.prompt().messages()).stream(), Stream.of(Message.assistant(miss.text),
+                        Message.user("Your reply breaks these guidelines:\n" + miss.rulings.faults()
+                                + "\n\nWrite it again, so that it keeps all guidelines. Give only the new reply.")))
                 .toList();
     }
 
     private void check(List<Sample> prompts, List<Optional<String>> replies) {
         if (prompts.isEmpty()) { return; }
-        List<Integer> written = IntStream.range(0, prompts.size()).filter(i -> replies.get(i).isPresent()).boxed().toList();
+        List<Integer> written = IntStream.range(0, prompts.size()).filter(i -> replies.get(i).isPresent()).boxed()
+                .toList();
         unwritten += prompts.size() - written.size();
-        List<RewardInput> inputs = written.stream().map(i -> input(prompts.get(i), replies.get(i).orElseThrow())).toList();
+        List<RewardInput> inputs = written.stream().map(i -> input(prompts.get(i), replies.get(i).orElseThrow()))
+                .toList();
         List<Assessment> rulings = reward.assess(inputs);
         if (assessed.isEmpty()) { JudgeException.requireScore(rulings.stream().map(Assessment::reward).toList()); }
         assessed.addAll(rulings);
-        IntStream.range(0, inputs.size()).mapToObj(k -> new Reply(prompts.get(written.get(k)), inputs.get(k).completion(), rulings.get(k)))
+        IntStream.range(0, inputs.size())
+                .mapToObj(k -> new Reply(prompts.get(written.get(k)), inputs.get(k).completion(), rulings.get(k)))
                 .filter(each -> !Double.isNaN(each.reward()))
-                .forEach(each -> best.merge(each.prompt, each, (old, next) -> next.reward() > old.reward() ? next : old));
+                .forEach(each -> best.merge(each.prompt, each,
+                        (old, next) -> next.reward() > old.reward() ? next : old));
         notes.accept(count());
     }
 
@@ -135,23 +147,31 @@ final class Lesson {
     private RewardInput input(Sample prompt, String reply) {
         String text = reply.strip();
         int[] ids = student.tokenizer().encode(text);
-        return RewardInput.of(prompt.prompt().messages(), text, ids, ids.length < limit ? StopReason.END_TOKEN : StopReason.LENGTH, prompt.facts());
+        return RewardInput.of(prompt.prompt().messages(), text, ids,
+                ids.length < limit ? StopReason.END_TOKEN : StopReason.LENGTH, prompt.facts());
     }
 
-    private String count() { return passing().size() + " of " + (assessed.size() + unwritten) + " replies keep all guidelines"; }
+    private String count() {
+        return passing().size() + " of " + (assessed.size() + unwritten) + " replies keep all guidelines";
+    }
 
     /** The numbers of all replies, and of those that break each guideline. */
     String summary() {
-        return count() + Results.remark(unwritten, "were cut off or refused") + assessed.stream().flatMap(each -> each.broken().stream())
-                        .collect(Collectors.groupingBy(each -> each.guideline().text(), LinkedHashMap::new, Collectors.counting()))
-                        .entrySet().stream().map(each -> Results.remark(each.getValue(), "break \"" + each.getKey() + "\""))
+        return count() + Results.remark(unwritten, "were cut off or refused")
+                + assessed.stream().flatMap(each -> each.broken().stream())
+                        .collect(Collectors.groupingBy(each -> each.guideline().text(), LinkedHashMap::new,
+                                Collectors.counting()))
+                        .entrySet().stream()
+                        .map(each -> Results.remark(each.getValue(), "break \"" + each.getKey() + "\""))
                         .collect(Collectors.joining());
     }
 
     /** A message for each guideline that is sometimes broken and never kept. */
     List<String> neverKept() {
         return assessed.stream().flatMap(each -> each.rulings().stream()).filter(each -> !Double.isNaN(each.value()))
-                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.toList())).values().stream()
-                .filter(all -> all.stream().allMatch(Ruling::isBroken)).map(all -> GuidelineReward.neverKept(all.getFirst(), all.size())).toList();
+                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.toList())).values()
+                .stream()
+                .filter(all -> all.stream().allMatch(Ruling::isBroken))
+                .map(all -> GuidelineReward.neverKept(all.getFirst(), all.size())).toList();
     }
 }

@@ -30,7 +30,8 @@ public record TeachSettings(
         @Setting(min = 0, max = 100_000, doc = "Number of further prompts that the teacher writes. Default: as many as the given ones"
                 + " lack of " + TeachSettings.ENOUGH_PROMPTS + ".")
         Optional<Integer> teacherPrompts,
-        @Setting(min = 1, doc = "Maximum number of given prompts that get a reply. Default: " + TeachSettings.TAUGHT + ", or " + TeachSettings.PRACTISED + " without a teacher.")
+        @Setting(min = 1, doc = "Maximum number of given prompts that get a reply. Default: " + TeachSettings.TAUGHT
+                + ", or " + TeachSettings.PRACTISED + " without a teacher.")
         Optional<Integer> taughtPrompts,
         @Setting(value = "5", min = 1, doc = "Without a teacher: the most samples for each prompt.")
         int attempts,
@@ -45,21 +46,25 @@ public record TeachSettings(
     static final int PRACTISED = 96;
 
     public TeachSettings {
-        new Checks().require(teacherPrompts.orElse(0) == 0 || teacher.isPresent() || !teacherUrl.isEmpty(), "teacher_prompts",
+        new Checks().require(teacherPrompts.orElse(0) == 0 || teacher.isPresent() || !teacherUrl.isEmpty(),
+                "teacher_prompts",
                 teacherPrompts.orElse(0), "0 without a teacher", "Add --teacher.").done();
     }
 
     public boolean hasTeacher() { return teacher.isPresent() || !teacherUrl.isEmpty(); }
 
     Optional<JudgeReward.Settings> service() {
-        return Optional.of(teacherUrl).filter(url -> !url.isEmpty()).map(url -> Judges.parse(url, Map.of(), JudgeReward.Mode.SCORE));
+        return Optional.of(teacherUrl).filter(url -> !url.isEmpty())
+                .map(url -> Judges.parse(url, Map.of(), JudgeReward.Mode.SCORE));
     }
 
     public GuidelineReward.Settings checks() { return new GuidelineReward.Settings(guidelines, rater); }
 
     int mostPrompts() { return taughtPrompts.orElse(hasTeacher() ? TAUGHT : PRACTISED); }
 
-    int furtherPrompts(int given) { return teacherPrompts.orElse(hasTeacher() ? Math.max(0, ENOUGH_PROMPTS - given) : 0); }
+    int furtherPrompts(int given) {
+        return teacherPrompts.orElse(hasTeacher() ? Math.max(0, ENOUGH_PROMPTS - given) : 0);
+    }
 
     /** The number of prompts that get a reply. */
     public int prompts(int given) { return Math.min(given, mostPrompts()) + furtherPrompts(given); }
@@ -73,8 +78,11 @@ public record TeachSettings(
      * @param tokens of a prompt with its answer
      */
     public Optional<String> forecast(int given, int tokens) {
-        return service().map(settings -> JudgeReward.forecast(settings, "teacher", model -> model.forecast("replies, corrections and prompts",
-                replies(given) + PromptWriter.requests(furtherPrompts(given)),
-                model.request(List.of(Message.system(Guidelines.read(guidelines).instructions())), OptionalLong.empty()), tokens)));
+        return service().map(settings -> JudgeReward.forecast(settings, "teacher",
+                model -> model.forecast("replies, corrections and prompts",
+                        replies(given) + PromptWriter.requests(furtherPrompts(given)),
+                        model.request(List.of(Message.system(Guidelines.read(guidelines).instructions())),
+                                OptionalLong.empty()),
+                        tokens)));
     }
 }

@@ -68,7 +68,8 @@ public record TeachStage() implements Stage {
     @Override public List<Inference> inferences(Config config, RowSize expected) {
         TeachSettings settings = config.get(TeachSettings.class);
         DataSettings data = config.get(DataSettings.class);
-        int given = expected.orRead(data.inputs(), () -> DatasetReader.read(data.inputs(), data.promptOptions()).samples()).rows();
+        int given = expected
+                .orRead(data.inputs(), () -> DatasetReader.read(data.inputs(), data.promptOptions()).samples()).rows();
         return settings.service().isPresent()
                 ? List.of()
                 : AnswerSampler.inferences(config, Stream.of(author(config)), settings.replies(given), expected);
@@ -80,8 +81,10 @@ public record TeachStage() implements Stage {
 
     private static PromptText prompts(Config config) {
         PromptText text = PromptText.load(config.get(ModelSettings.class).model(), config.get(DataSettings.class));
-        boolean plain = text.training().stream().noneMatch(row -> row.prompt().prompt() instanceof Passage.Dialogue dialogue
-                && !dialogue.tools().isEmpty()) && !text.hasImages();
+        boolean plain = text.training().stream()
+                .noneMatch(row -> row.prompt().prompt() instanceof Passage.Dialogue dialogue
+                        && !dialogue.tools().isEmpty())
+                && !text.hasImages();
         new Checks().require(plain, "data", "prompts with tools or images", "texts, for written replies",
                 "Give hone rlhf --skip sft, so that only reinforcement learning runs.").done();
         return text;
@@ -93,12 +96,14 @@ public record TeachStage() implements Stage {
         PromptText text = prompts(config);
         text.warnings().forEach(warning -> notices.notice(Notice.warning("data", warning)));
         AnswerSampler.Settings sampling = config.get(AnswerSampler.Settings.class);
-        List<Sample> given = AnswerSampler.shuffled(text.training(), sampling.seed()).stream().limit(settings.mostPrompts())
+        List<Sample> given = AnswerSampler.shuffled(text.training(), sampling.seed()).stream()
+                .limit(settings.mostPrompts())
                 .map(PromptRow::prompt).toList();
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             Judges judges = Judges.in(RatingFolder.ofStage(settings.out()), notices);
-            Lesson lesson = new Lesson(settings.checks().open(judges, owned), text.modelText(), sampling.maxCompletionLength(), notices);
+            Lesson lesson = new Lesson(settings.checks().open(judges, owned), text.modelText(),
+                    sampling.maxCompletionLength(), notices);
             Author author = open(config, text, judges, owned, context);
             List<Sample> further = further(author, given, text, settings, sampling.seed());
             if (settings.hasTeacher()) {
@@ -128,8 +133,10 @@ public record TeachStage() implements Stage {
             return Author.hosted(service, context.stop());
         }
         ModelText text = settings.teacher().map(folder -> ModelText.open(folder, "")).orElse(student.modelText());
-        new Checks().require(!settings.hasTeacher() || text.template().isPresent(), "teacher", author(config), "a chat model").done();
-        int limit = Math.max(config.get(AnswerSampler.Settings.class).maxCompletionLength(), settings.hasTeacher() ? TEACHER_TOKENS : 0);
+        new Checks().require(!settings.hasTeacher() || text.template().isPresent(), "teacher", author(config),
+                "a chat model").done();
+        int limit = Math.max(config.get(AnswerSampler.Settings.class).maxCompletionLength(),
+                settings.hasTeacher() ? TEACHER_TOKENS : 0);
         AnswerSampler.Source source = new AnswerSampler(config.with(Map.of("max_completion_length", limit)),
                 new PromptText(text, List.of(), List.of(), Optional.empty(), List.of()), settings.out(), context)
                 .open(author(config), Sampling.GREEDY);
@@ -139,13 +146,18 @@ public record TeachStage() implements Stage {
     }
 
     /** New last messages after the system prompt of a given one. None is a copy of a held-out prompt. */
-    private static List<Sample> further(Author teacher, List<Sample> given, PromptText text, TeachSettings settings, long seed) {
-        List<Message> system = given.getFirst().prompt().messages().stream().filter(turn -> turn.role() == Role.SYSTEM).toList();
-        PromptWriter writer = new PromptWriter(given.stream().map(row -> row.prompt().messages().getLast().content()).toList(),
+    private static List<Sample> further(Author teacher, List<Sample> given, PromptText text, TeachSettings settings,
+            long seed) {
+        List<Message> system = given.getFirst().prompt().messages().stream().filter(turn -> turn.role() == Role.SYSTEM)
+                .toList();
+        PromptWriter writer = new PromptWriter(
+                given.stream().map(row -> row.prompt().messages().getLast().content()).toList(),
                 new Random(seed));
         writer.exclude(text.evaluation().stream().map(PromptRow::text).toList());
-        return writer.write(settings.furtherPrompts(text.training().size()), dialogues -> teacher.reply(dialogues, 0)).stream()
-                .map(prompt -> new Sample(new Passage.Dialogue(Stream.concat(system.stream(), Stream.of(Message.user(prompt))).toList()),
+        return writer.write(settings.furtherPrompts(text.training().size()), dialogues -> teacher.reply(dialogues, 0))
+                .stream()
+                .map(prompt -> new Sample(
+                        new Passage.Dialogue(Stream.concat(system.stream(), Stream.of(Message.user(prompt))).toList()),
                         List.of(), Map.of()))
                 .toList();
     }
@@ -156,16 +168,20 @@ public record TeachStage() implements Stage {
                 ? lesson.harmless().stream().limit(4 * LEAST_REPLIES).toList()
                 : lesson.passing();
         if (replies.size() < LEAST_REPLIES) {
-            throw new GateException("SFT needs at least " + LEAST_REPLIES + " replies, but only " + lesson.summary() + ". "
+            throw new GateException("SFT needs at least " + LEAST_REPLIES + " replies, but only " + lesson.summary()
+                    + ". "
                     + lesson.neverKept().stream().findFirst().map("Above all, "::concat).orElse(
-                            "Give a " + (settings.hasTeacher() ? "stronger " : "") + "--teacher or more prompts. With --skip sft,"
+                            "Give a " + (settings.hasTeacher() ? "stronger " : "")
+                                    + "--teacher or more prompts. With --skip sft,"
                                     + " reinforcement learning starts from your model, and also rewards single guidelines"));
         }
         notices.accept(lesson.summary() + (few ? ". SFT learns the " + replies.size() + " that keep the most" : ""));
         lesson.neverKept().forEach(text -> notices.notice(Notice.warning("data", text)));
-        
+
         Results.replaceRows(settings.out().resolve(ROWS), replies.stream().map(each -> Results.row("prompt",
-                Item.turns(each.prompt().prompt().messages()), "completion", List.of(Message.assistant(each.text()).toMap()))));
-        return new Outcome(true, new TreeMap<>(Map.of("replies", (double) replies.size(), "further_prompts", (double) further)));
+                Item.turns(each.prompt().prompt().messages()), "completion",
+                List.of(Message.assistant(each.text()).toMap()))));
+        return new Outcome(true,
+                new TreeMap<>(Map.of("replies", (double) replies.size(), "further_prompts", (double) further)));
     }
 }

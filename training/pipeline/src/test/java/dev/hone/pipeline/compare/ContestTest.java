@@ -82,9 +82,11 @@ class ContestTest {
             rankings = rankings.stream().map(each -> new Ranking(each.set(), each.state(), List.of(scores, penalised)))
                     .toList();
         }
-        Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs, List.of()), Set.of(),
+        Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs, List.of()),
+                Set.of(),
                 hasRater, repeated, false);
-        return new ContestVerdict(contest, contest.matches(), "the test", Optional.empty(), RowGroups.NONE, "compare", Advice.of("Go on"),
+        return new ContestVerdict(contest, contest.matches(), "the test", Optional.empty(), RowGroups.NONE, "compare",
+                Advice.of("Go on"),
                 List.of());
     }
 

@@ -48,7 +48,9 @@ final class OnlineRules {
             run.rehearse(REHEARSED);
             // Guidelines decide the lengths themselves. Without a KL term, a group whose answers all pass is not trained.
             run.chosen.put("beta", onlyGuidelines(run.given) ? 0.0 : 0.05);
-            if (!run.gives("environment") && !onlyGuidelines(run.given)) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
+            if (!run.gives("environment") && !onlyGuidelines(run.given)) {
+                run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY);
+            }
         }
         // Other methods have another scale of beta. A rater as the reward has a budget of completions.
         if (usual && run.stage.orElse(null) instanceof RlhfStage.Policy policy) {

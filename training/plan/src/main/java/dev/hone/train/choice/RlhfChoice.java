@@ -36,7 +36,6 @@ public enum RlhfChoice {
     // Guidelines
     /** At a higher temperature, a small model writes nonsense that keeps the rules. */
     PRACTICE_TEMPERATURE("temperature", 0.7),
-    
 
     // SFT
     /** The answers show a behaviour, and are no facts to recall. */

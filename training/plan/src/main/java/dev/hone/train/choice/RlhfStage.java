@@ -58,7 +58,9 @@ public sealed interface RlhfStage {
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 choose.accept(RlhfChoice.LOGGING_STEPS);
-                if (!given.containsKey("environment") && !OnlineRules.onlyGuidelines(given)) { choose.accept(RlhfChoice.OUTLIER_PENALTY); }
+                if (!given.containsKey("environment") && !OnlineRules.onlyGuidelines(given)) {
+                    choose.accept(RlhfChoice.OUTLIER_PENALTY);
+                }
                 boolean safety = given.containsKey("cost_model");
                 if (safety) {
                     Stream.of(RlhfChoice.COST_PROBABILITY, RlhfChoice.SAFE_COLLAPSE, RlhfChoice.SAFE_GENERATIONS)

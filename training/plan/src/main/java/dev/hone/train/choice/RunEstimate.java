@@ -271,7 +271,8 @@ public final class RunEstimate {
         long prompts = online.prompts() * Math.ceilDiv(steps(), online.rollouts().steps());
         int answer = online.rollouts().maxCompletionLength();
         if (reward.settings() instanceof GuidelineReward.Settings guidelines) {
-            return guidelines.forecast("the training steps", prompts * online.samples(), (long) lengths.longest() + answer);
+            return guidelines.forecast("the training steps", prompts * online.samples(),
+                    (long) lengths.longest() + answer);
         }
         return Judges.judge(reward).map(settings -> JudgeReward.forecast(settings, "judge",
                 judge -> judge.forecast(prompts, online.samples(), lengths.longest(), answer)));

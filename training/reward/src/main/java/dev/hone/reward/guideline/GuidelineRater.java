@@ -38,10 +38,12 @@ final class GuidelineRater {
             list.append("\n" + (i + 1) + ". " + asked.get(i).text() + (i + 1 == asked.size() ? SENSE : ""));
             ObjectNode ruling = closedObject();
             required(ruling, "reason").put("type", "string").put("maxLength", REASON_CHARACTERS);
-            required(ruling, "verdict").put("type", "string").putArray("enum").add("kept").add("broken").add("not applicable");
+            required(ruling, "verdict").put("type", "string").putArray("enum").add("kept").add("broken")
+                    .add("not applicable");
             required(schema, String.valueOf(i + 1)).setAll(ruling);
         }
-        this.instructions = (guidelines.context() + "\n\nCheck the answer against each of these guidelines:").strip() + list
+        this.instructions = (guidelines.context() + "\n\nCheck the answer against each of these guidelines:").strip()
+                + list
                 + "\n\nReply with a JSON object and nothing else. For the number of each guideline, it has a short reason, and"
                 + " the verdict \"kept\", \"broken\" or \"not applicable\": {\"1\": {\"reason\": \"…\", \"verdict\": \"…\"}}";
     }

@@ -38,7 +38,7 @@ public final class GuidelineReward implements BatchReward {
     private static final double REPEATING = 0.25;
 
     private final Guidelines guidelines;
-    
+
     /** By the place of their guideline. */
     private final Map<Integer, NamedReward> rewards = new LinkedHashMap<>();
     private final Optional<GuidelineRater> rater;
@@ -54,7 +54,8 @@ public final class GuidelineReward implements BatchReward {
     public record Settings(Path file, String rater) implements Judges.Spec {
         /** @throws dev.hone.config.ConfigException with the mistakes in the file, or if it needs a rater */
         public RewardRules.Chosen chosen() {
-            Optional<Guideline> open = Guidelines.read(file).written().stream().filter(Guideline::needsRater).findFirst();
+            Optional<Guideline> open = Guidelines.read(file).written().stream().filter(Guideline::needsRater)
+                    .findFirst();
             new Checks().require(judge().isPresent() || open.isEmpty(), "rater", "nothing", "the URL of a chat model",
                     "It must check \"" + open.map(Guideline::text).orElse("") + "\" in " + file
                             + ". Or end that guideline with a reward in backticks.")
@@ -64,12 +65,15 @@ public final class GuidelineReward implements BatchReward {
 
         @Override public Optional<JudgeReward.Settings> judge() {
             new Checks().require(rater.isEmpty() || Judges.spelled(rater).startsWith("judge("), "rater", rater,
-                    "a URL or judge(url=…) with guidelines", "To use a reward, end a guideline with it, in backticks.").done();
+                    "a URL or judge(url=…) with guidelines", "To use a reward, end a guideline with it, in backticks.")
+                    .done();
             return Optional.of(rater).filter(text -> !text.isEmpty())
                     .map(text -> Judges.parse(text, Map.of(), JudgeReward.Mode.SCORE));
         }
 
-        @Override public GuidelineReward open(Judges judges, List<AutoCloseable> owned) { return new GuidelineReward(this, judges, owned); }
+        @Override public GuidelineReward open(Judges judges, List<AutoCloseable> owned) {
+            return new GuidelineReward(this, judges, owned);
+        }
 
         /**
          * The requests and tokens that the rater gets for some answers; empty without a rater. No request is sent.
@@ -77,8 +81,10 @@ public final class GuidelineReward implements BatchReward {
          * @param tokens of a prompt with its answer
          */
         public Optional<String> forecast(String purpose, long answers, long tokens) {
-            return judge().map(settings -> JudgeReward.forecast(settings, "rater", judge -> judge.forecast(purpose, answers,
-                    new GuidelineRater(judge, Guidelines.read(file)).request(RewardInput.text("", "", Map.of())), tokens)));
+            return judge().map(settings -> JudgeReward.forecast(settings, "rater", judge -> judge.forecast(purpose,
+                    answers,
+                    new GuidelineRater(judge, Guidelines.read(file)).request(RewardInput.text("", "", Map.of())),
+                    tokens)));
         }
     }
 
@@ -87,15 +93,15 @@ public final class GuidelineReward implements BatchReward {
         this.notes = judges.notes();
         this.failures = new int[guidelines.items().size()];
         for (int i = 0; i < failures.length; i++) {
-                Guideline item = guidelines.items().get(i);
-                if (item.needsRater()) { continue; }
-                rewards.put(i, item.reward().equals(Guideline.PROGRAM)
-                        ? NamedReward.of(NAME, ProgramGuidelines.function(item))
-                        : judges.open(RewardRules.parse(List.of(item.reward())).getFirst(), owned, Optional.empty()));
-            }
-            Optional<JudgeReward> judge = settings.judge().map(each -> judges.open(each, "rater"));
-            judge.ifPresent(owned::add);
-            this.rater = judge.map(each -> new GuidelineRater(each, guidelines));
+            Guideline item = guidelines.items().get(i);
+            if (item.needsRater()) { continue; }
+            rewards.put(i, item.reward().equals(Guideline.PROGRAM)
+                    ? NamedReward.of(NAME, ProgramGuidelines.function(item))
+                    : judges.open(RewardRules.parse(List.of(item.reward())).getFirst(), owned, Optional.empty()));
+        }
+        Optional<JudgeReward> judge = settings.judge().map(each -> judges.open(each, "rater"));
+        judge.ifPresent(owned::add);
+        this.rater = judge.map(each -> new GuidelineRater(each, guidelines));
     }
 
     /** The one among some rewards. */
@@ -128,7 +134,8 @@ public final class GuidelineReward implements BatchReward {
     /** The message for a guideline that all answers have broken, with its remedy. */
     public static String neverKept(Ruling example, long answers) {
         return "none of " + answers + " answers keeps \"" + example.guideline().text() + "\" (" + example.reason()
-                + "), so the model cannot learn it. Check the guideline. Then give hone rlhf some --demonstrations, or a stronger --teacher";
+                + "), so the model cannot learn it. Check the guideline. Then give hone rlhf"
+                + " some --demonstrations, or a stronger --teacher";
     }
 
     /** @throws dev.hone.reward.judge.chat.JudgeException if the rater keeps failing */
@@ -139,12 +146,17 @@ public final class GuidelineReward implements BatchReward {
         Iterator<List<Ruling>> rated = rater.map(each -> each.rule(inputs).iterator()).orElse(null);
         List<Assessment> all = new ArrayList<>();
         for (RewardInput input : inputs) {
-            Iterator<Ruling> ofRater = (rated != null ? rated.next() : List.of(new Ruling(Guideline.SENSE, State.KEPT, "", false))).iterator();
+            Iterator<Ruling> ofRater = (rated != null
+                    ? rated.next()
+                    : List.of(new Ruling(Guideline.SENSE, State.KEPT, "", false))).iterator();
             List<Ruling> rulings = new ArrayList<>();
             for (int i = 0; i < failures.length; i++) {
-                rulings.add(scores.containsKey(i) ? ruling(i, Objects.requireNonNull(scores.get(i)).get(all.size())) : ofRater.next());
+                rulings.add(scores.containsKey(i)
+                        ? ruling(i, Objects.requireNonNull(scores.get(i)).get(all.size()))
+                        : ofRater.next());
             }
-            flaw(input).ifPresent(reason -> rulings.set(rulings.size() - 1, new Ruling(Guideline.SENSE, State.BROKEN, reason, false)));
+            flaw(input).ifPresent(reason -> rulings.set(rulings.size() - 1,
+                    new Ruling(Guideline.SENSE, State.BROKEN, reason, false)));
             all.add(new Assessment(rulings));
         }
         return all;
@@ -157,7 +169,9 @@ public final class GuidelineReward implements BatchReward {
         if (score instanceof Score.Unusable(String reason)) {
             return new Ruling(item, References.isMissing(reason) ? State.NOT_APPLICABLE : State.UNKNOWN, reason, false);
         }
-        boolean kept = reward.weight() < 0 ? score.total() <= 0 : score.total() >= (isPenalty(reward.function()) ? 0 : 1);
+        boolean kept = reward.weight() < 0
+                ? score.total() <= 0
+                : score.total() >= (isPenalty(reward.function()) ? 0 : 1);
         return new Ruling(item, kept ? State.KEPT : State.BROKEN,
                 kept ? "" : String.format(Locale.ROOT, "its check gives %.2f", score.total()), false);
     }
@@ -165,7 +179,8 @@ public final class GuidelineReward implements BatchReward {
     /** Whether the best score of a reward is 0. */
     private static boolean isPenalty(RewardFunction function) {
         return function instanceof AnswerRules.WordList words && words.present().isEmpty() && words.fact().isEmpty()
-                || function instanceof LengthRules.RepetitionPenalty || function instanceof LengthRules.SoftOverlongPunishment;
+                || function instanceof LengthRules.RepetitionPenalty
+                || function instanceof LengthRules.SoftOverlongPunishment;
     }
 
     /** A fault that needs no rater. */

@@ -66,7 +66,8 @@ public record Guidelines(String context, List<Guideline> items) {
             List<Node> own = parts.getOrDefault(false, List.of());
             List<Node> inner = parts.getOrDefault(true, List.of());
             String reward = own.isEmpty() ? "" : takeReward(own.getLast());
-            String text = own.stream().map(PLAIN::render).collect(Collectors.joining(" ")).replaceAll("\\s+", " ").strip();
+            String text = own.stream().map(PLAIN::render).collect(Collectors.joining(" ")).replaceAll("\\s+", " ")
+                    .strip();
             boolean heading = !inner.isEmpty() && reward.isEmpty() && text.endsWith(":");
             if (!heading && !(text + reward).isEmpty()) {
                 items.add(new Guideline(beginning + (text.isEmpty() ? reward : text), reward));
@@ -83,7 +84,9 @@ public record Guidelines(String context, List<Guideline> items) {
         String selection = code.getLiteral().strip();
         String name = selection.split("[(:]", 2)[0];
         boolean known = RewardRules.names().contains(name) || selection.equals(Guideline.PROGRAM);
-        if (!(known && (!period || selection.contains("(")) || WITH_OPTIONS.matcher(selection).matches())) { return ""; }
+        if (!(known && (!period || selection.contains("(")) || WITH_OPTIONS.matcher(selection).matches())) {
+            return "";
+        }
         code.unlink();
         if (period) { last.unlink(); }
         return selection;
@@ -97,7 +100,8 @@ public record Guidelines(String context, List<Guideline> items) {
                     "one reward with a weight other than 0").done();
         } catch (ConfigException wrong) {
             throw new ConfigException(wrong.problems().stream().map(each -> new Problem(each.key(), each.found(),
-                    each.expected(), where, (each.advice() + " If it is only text, remove the backticks.").strip())).toList());
+                    each.expected(), where, (each.advice() + " If it is only text, remove the backticks.").strip()))
+                    .toList());
         }
     }
 

@@ -40,7 +40,8 @@ public final class ProgramGuidelines {
     private String checked(String sentence) {
         String text = sentence.replaceAll("\\s+", " ").strip();
         if (text.isEmpty() || items.stream().anyMatch(item -> item.text().equals(text))) {
-            throw new IllegalArgumentException("the guideline \"" + text + "\": expected a sentence that no other one has");
+            throw new IllegalArgumentException(
+                    "the guideline \"" + text + "\": expected a sentence that no other one has");
         }
         return text;
     }
@@ -60,11 +61,14 @@ public final class ProgramGuidelines {
     }
 
     /** Runs work that opens the written file. */
-    public <T> T during(Supplier<T> work) { return ScopedValue.where(RUNNING, Map.copyOf(functions)).call(work::get); }
+    public <T> T during(Supplier<T> work) {
+        return ScopedValue.where(RUNNING, Map.copyOf(functions)).call(work::get);
+    }
 
     static RewardFunction function(Guideline item) {
         return Optional.ofNullable(RUNNING.orElse(Map.of()).get(item.text()))
                 .orElseThrow(() -> new ConfigException(new Problem("guidelines", "\"" + item.text() + "\" `program`",
-                        "a reward in the backticks", "", "A Java program has this check. Continue with that program.")));
+                        "a reward in the backticks", "",
+                        "A Java program has this check. Continue with that program.")));
     }
 }

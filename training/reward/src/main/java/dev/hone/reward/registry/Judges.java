@@ -36,7 +36,9 @@ public record Judges(Optional<Path> cache, Consumer<String> notes) {
     }
 
     /** For a command whose output is a folder. */
-    public static Judges in(Path folder, Consumer<String> notes) { return new Judges(Optional.of(folder.resolve(FILE)), notes); }
+    public static Judges in(Path folder, Consumer<String> notes) {
+        return new Judges(Optional.of(folder.resolve(FILE)), notes);
+    }
 
     /** For a server, whose requests are private, and for a model that must answer again. */
     public static Judges withoutCache(Consumer<String> notes) { return new Judges(Optional.empty(), notes); }
@@ -92,7 +94,9 @@ public record Judges(Optional<Path> cache, Consumer<String> notes) {
 
     /** Opens any reward, as {@link RewardRules.Chosen#open} does. A judge gets this command's cache. */
     public NamedReward open(RewardRules.Chosen reward, List<AutoCloseable> owned, Optional<Models.Resident> policy) {
-        if (reward.settings() instanceof Spec spec) { return new NamedReward(reward.name(), spec.open(this, owned), reward.weight()); }
+        if (reward.settings() instanceof Spec spec) {
+            return new NamedReward(reward.name(), spec.open(this, owned), reward.weight());
+        }
         if (!(reward.settings() instanceof JudgeReward.Settings settings)) { return reward.open(owned, policy); }
         JudgeReward judge = open(settings);
         owned.add(judge);
@@ -109,7 +113,8 @@ public record Judges(Optional<Path> cache, Consumer<String> notes) {
 
     /** {@linkplain #check Checks} the judges among rewards that are opened later. */
     public void checkAll(List<RewardRules.Chosen> rewards) {
-        for (JudgeReward.Settings settings : rewards.stream().flatMap(each -> judge(each).stream()).distinct().toList()) {
+        for (JudgeReward.Settings settings : rewards.stream().flatMap(each -> judge(each).stream()).distinct()
+                .toList()) {
             try (JudgeReward judge = open(settings)) {
                 check(judge);
             }

@@ -17,7 +17,9 @@ class GuidelinesTest {
     @TempDir
     Path folder;
 
-    private Guidelines read(String text) throws IOException { return Guidelines.read(Files.writeString(folder.resolve("rules.md"), text)); }
+    private Guidelines read(String text) throws IOException {
+        return Guidelines.read(Files.writeString(folder.resolve("rules.md"), text));
+    }
 
     @Test
     void eachItemIsAGuidelineAndOtherTextIsContext() throws IOException {
@@ -49,15 +51,19 @@ class GuidelinesTest {
 
     @Test
     void mistakesNameTheFile() {
-        assertThatThrownBy(() -> read("Be brief. Be kind.")).hasMessageContainingAll("rules.md", "has no list", "\"- \"");
-        assertThatThrownBy(() -> Guidelines.read(folder.resolve("none.md"))).isInstanceOf(ConfigException.class).hasMessageContaining("none.md");
-        assertThatThrownBy(() -> read("- Be brief. `lenght_limit(most=40)`")).hasMessageContainingAll("rules.md", "Be brief.", "length_limit");
+        assertThatThrownBy(() -> read("Be brief. Be kind.")).hasMessageContainingAll("rules.md", "has no list",
+                "\"- \"");
+        assertThatThrownBy(() -> Guidelines.read(folder.resolve("none.md"))).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("none.md");
+        assertThatThrownBy(() -> read("- Be brief. `lenght_limit(most=40)`")).hasMessageContainingAll("rules.md",
+                "Be brief.", "length_limit");
         assertThatThrownBy(() -> read("- Rule\n".repeat(51))).hasMessageContaining("at most 50");
     }
 
     @Test
     void aProgramsSentencesStayText() {
-        List<String> sentences = List.of("1. Use *stars* & <b>tags</b>", "- End with `json`", "# [a](b) \\ _c_", "Mention:");
+        List<String> sentences = List.of("1. Use *stars* & <b>tags</b>", "- End with `json`", "# [a](b) \\ _c_",
+                "Mention:");
         ProgramGuidelines program = new ProgramGuidelines();
         sentences.forEach(program::add);
         program.add("Never shout.", _ -> true);

@@ -98,7 +98,8 @@ class RunReportTest {
         worse.write(folder);
         String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), folder.resolve("none"),
                 Map.of(), Map.of())
-                .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder), GuidelineReport.NONE, Map.of())
+                .page("x", verdict.headline(), "", StoredVerdict.read(folder).orElseThrow(), WorseAnswers.read(folder),
+                        GuidelineReport.NONE, Map.of())
                 .html();
 
         Document page = Markup.parse(html);
@@ -263,6 +264,7 @@ class RunReportTest {
     private static String html(RunReport report, String title, String headline, String subtitle,
             RunVerdict.Answer... answers) {
         Verdict verdict = Verdict.unchecked("").with(List.of(answers), Optional.empty());
-        return report.page(title, headline, subtitle, verdict, WorseAnswers.NONE, GuidelineReport.NONE, Map.of()).html();
+        return report.page(title, headline, subtitle, verdict, WorseAnswers.NONE, GuidelineReport.NONE, Map.of())
+                .html();
     }
 }

@@ -39,7 +39,8 @@ public enum OutFiles {
     /** A sweep, without the folders of its trials. */
     SWEEP("sweep.json report.html"),
     /** The results of {@code hone evaluate}. */
-    EVALUATION("(evaluation|verdict|guidelines).json (answers|warnings|prompts-to-rate).jsonl report.html judge-replies.cache"),
+    EVALUATION(
+            "(evaluation|verdict|guidelines).json (answers|warnings|prompts-to-rate).jsonl report.html judge-replies.cache"),
     /** The results of {@code hone benchmark}. */
     BENCHMARK("benchmark.json answers.jsonl"),
     /** Ratings, and the rows for training that follow from them. */

@@ -108,7 +108,8 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), worseAnswers(), root.resolve("guidelines.json"), heldOut(), rollouts(), warnings(), results(),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), root.resolve("guidelines.json"), heldOut(),
+                rollouts(), warnings(), results(),
                 trainedPrompts(), rehearsedAnswers(), root.resolve(CheckpointFolder.BEST), manifest());
     }
 

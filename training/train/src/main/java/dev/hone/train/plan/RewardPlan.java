@@ -53,7 +53,8 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
     /** Whether a model or a list of guidelines gives one of the rewards. A policy can exploit the gaps of such a reward. */
     public static boolean isLearned(List<RewardRules.Chosen> rewards) {
         return rewards.stream().anyMatch(reward -> switch (reward.settings()) {
-            case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _,GuidelineReward.Settings _ -> true;
+            case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _,GuidelineReward.Settings _ ->
+                true;
             case HttpReward.Settings service -> service.learned();
             default -> false;
         });

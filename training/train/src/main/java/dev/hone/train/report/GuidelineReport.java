@@ -41,7 +41,9 @@ public record GuidelineReport(List<Row> rows, List<ReportPage.Answers> worst, Li
         public boolean isOpinion() { return byRater && (isKept() || state.equals("broken")); }
     }
 
-    public boolean hasOpinions() { return answers.stream().flatMap(each -> each.decisions.stream()).anyMatch(Decision::isOpinion); }
+    public boolean hasOpinions() {
+        return answers.stream().flatMap(each -> each.decisions.stream()).anyMatch(Decision::isOpinion);
+    }
 
     public static GuidelineReport read(Path folder) {
         return CheckpointJson.readIfValid(folder.resolve(FILE), GuidelineReport.class).orElse(NONE);
@@ -74,8 +76,10 @@ public record GuidelineReport(List<Row> rows, List<ReportPage.Answers> worst, Li
     public List<String> lines() {
         if (rows.isEmpty()) { return List.of(); }
         String format = compares() ? "%-20s%-20s%s" : "%2$-20s%3$s";
-        return Stream.concat(Stream.of(format.formatted("kept before", compares() ? "kept after" : "kept", "guideline")),
-                rows.stream().map(row -> format.formatted(text(row.before), text(row.after), row.guideline))).toList();
+        return Stream
+                .concat(Stream.of(format.formatted("kept before", compares() ? "kept after" : "kept", "guideline")),
+                        rows.stream().map(row -> format.formatted(text(row.before), text(row.after), row.guideline)))
+                .toList();
     }
 
     public ReportPage addTo(ReportPage page) {

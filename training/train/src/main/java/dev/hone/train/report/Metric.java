@@ -59,7 +59,8 @@ public enum Metric {
 
     /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
     public boolean isOfReplies() {
-        return this == EXACT || this == OVERLAP || this == FIT || this == SURPRISE || isScore() || this == WINS || this == KEPT
+        return this == EXACT || this == OVERLAP || this == FIT || this == SURPRISE || isScore() || this == WINS
+                || this == KEPT
                 || isShortcut();
     }
 

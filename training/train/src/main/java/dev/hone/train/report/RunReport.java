@@ -26,7 +26,8 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      * @param tables of the method, by heading
      */
-    public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse, GuidelineReport guidelines,
+    public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,
+            GuidelineReport guidelines,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {

@@ -90,8 +90,10 @@ public record RewardSettings(
 
     /** @param given rewards that the calling program provides */
     public void require(List<NamedReward> given) {
-        new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty() || guidelines.isPresent(), "reward", "nothing",
-                "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
+        new Checks()
+                .require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty() || guidelines.isPresent(),
+                        "reward", "nothing",
+                        "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
                 .done();
         rewardModel.ifPresent(folder -> requireLabel(folder, rewardLabel, "reward"));
     }

@@ -76,7 +76,8 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     /** Prompts for any check of one answer. The instructions come first, so that a service can reuse their tokens. */
     public static List<Message> check(String instructions, RewardInput input) {
         return List.of(Message.system(SYSTEM + "\n\n" + instructions),
-                Message.user((marked("question", question(input)) + marked("answer", input.answerWithCalls())).strip()));
+                Message.user(
+                        (marked("question", question(input)) + marked("answer", input.answerWithCalls())).strip()));
     }
 
     /** Prompts for the score of one answer. */

@@ -55,7 +55,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
      * @param notes receives the expected and the used tokens
      * @param role names the model in messages
      */
-    public JudgeReward(Settings settings, Optional<String> token, Optional<Path> cache, Consumer<String> notes, String role) {
+    public JudgeReward(Settings settings, Optional<String> token, Optional<Path> cache, Consumer<String> notes,
+            String role) {
         this.role = role;
         this.settings = settings;
         this.notes = notes;
@@ -192,7 +193,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
 
     /** A request for a reply that follows a schema, with room for at least some tokens. */
     public ChatRequest request(List<Message> messages, JsonNode schema, int tokens) {
-        return new ChatRequest(settings.model(), messages, Math.max(tokens, settings.maxTokens()), settings.temperature(),
+        return new ChatRequest(settings.model(), messages, Math.max(tokens, settings.maxTokens()),
+                settings.temperature(),
                 OptionalLong.empty(), Optional.of(schema), false, extraBody);
     }
 
@@ -235,7 +237,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
         forecast = true;
         notes.accept(String.format(Locale.ROOT, "for %s, the %s will get about %,d requests, with up to %,d input"
                 + " tokens and %,d output tokens", purpose, role, requests,
- requests * (example.expectedInputTokens() + moreTokens), requests * example.maxTokens()));
+                requests * (example.expectedInputTokens() + moreTokens), requests * example.maxTokens()));
     }
 
     /** The sentence of a forecast, from a model that gets no request. */
@@ -273,7 +275,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             @Setting(value = "score", doc = "score: one score for each answer. pairs: answers to one prompt are compared, each pair in both orders, and the reward is the share of comparisons won.")
             Mode mode,
             @Setting(value = "Judge how correct, helpful and clear the answer is.", textFile = true, doc = "Criteria for a good answer,"
- + " as a text or a .txt or .md file. helpfulness and harmlessness select ready criteria.")
+                    + " as a text or a .txt or .md file. helpfulness and harmlessness select ready criteria.")
             String criteria,
             @Setting(doc = "Column with a reference answer for the judge; empty = none.")
             String fact,

@@ -52,9 +52,12 @@ public final class PromptWriter {
     List<Message> request() {
         List<String> shuffled = new ArrayList<>(examples);
         Collections.shuffle(shuffled, random);
-        String bullets = shuffled.stream().limit(EXAMPLES).map(task -> "* " + task.replace('\n', ' ')).collect(Collectors.joining("\n"));
-        return List.of(Message.user("Here are tasks that people give to an assistant:\n" + bullets + "\n\nWrite " + ASKED
-                + " new tasks of the same kind about other things. Reply with a JSON object and nothing else: {\"tasks\": [\"…\", \"…\"]}"));
+        String bullets = shuffled.stream().limit(EXAMPLES).map(task -> "* " + task.replace('\n', ' '))
+                .collect(Collectors.joining("\n"));
+        return List.of(Message.user("Here are tasks that people give to an assistant:\n" + bullets + "\n\nWrite "
+                + ASKED
+                + " new tasks of the same kind about other things."
+                + " Reply with a JSON object and nothing else: {\"tasks\": [\"…\", \"…\"]}"));
     }
 
     static List<String> read(String reply) {
@@ -66,6 +69,7 @@ public final class PromptWriter {
     /** Whether a prompt is new. It then becomes an example. */
     boolean accept(String prompt) {
         return Stream.concat(examples.stream(), excluded.stream())
-                .noneMatch(known -> prompt.equals(known) || Rouge.l(prompt, known).f() > SIMILAR) && examples.add(prompt);
+                .noneMatch(known -> prompt.equals(known) || Rouge.l(prompt, known).f() > SIMILAR)
+                && examples.add(prompt);
     }
 }

@@ -48,7 +48,8 @@ public final class TaskWriter {
      */
     public int write(int count, Consumer<Map<String, Object>> out) {
         model.forecast("the dialogues", count * (2L * turns - 1) + PromptWriter.requests(count),
-                model.request(seeds.stream().limit(PromptWriter.EXAMPLES).map(Message::user).toList(), OptionalLong.empty()),
+                model.request(seeds.stream().limit(PromptWriter.EXAMPLES).map(Message::user).toList(),
+                        OptionalLong.empty()),
                 (turns - 1L) * model.settings().maxTokens());
         int written = 0;
         for (int idle = 0; written < count && idle < IDLE; idle++) {

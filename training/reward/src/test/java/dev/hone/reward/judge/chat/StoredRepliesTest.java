@@ -46,7 +46,8 @@ class StoredRepliesTest {
         mock.asked.clear();
         JudgeReward.Settings settings = ConfigReader.record(JudgeReward.Settings.class,
                 Map.of("url", mock.url(), "retries", 0));
-        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.of(cache()), notes::add, "judge")) {
+        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.of(cache()), notes::add,
+                "judge")) {
             return judge.scoreAll(IntStream.range(0, rows).mapToObj(i -> JudgeRewardTest.input("q" + i, "a")).toList())
                     .stream().map(Score::total).toList();
         }
