@@ -7,7 +7,6 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.Judges;
 import dev.hone.testkit.ChatMock;
-import dev.hone.train.loop.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,9 @@ class GuidelineRewardTest {
     private final List<String> notes = new ArrayList<>();
 
     @AfterEach
-    void close() { Resources.close(owned); }
+    void close() throws Exception {
+        for (AutoCloseable each : owned) { each.close(); }
+    }
 
     private GuidelineReward open(String rules, String rater) throws IOException {
         GuidelineReward.Settings settings = new GuidelineReward.Settings(
