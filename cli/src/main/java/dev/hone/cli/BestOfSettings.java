@@ -27,7 +27,7 @@ public record BestOfSettings(
         List<String> reward,
         @Setting(files = true, doc = "Markdown file with guidelines that pick instead; docs/guidelines.md describes it.")
         Optional<Path> guidelines,
-        @Setting(needs = "guidelines", doc = RewardSettings.RATER)
+        @Setting(needs = "guidelines", doc = GuidelineReward.Settings.RATER)
         String rater,
         @Setting(min = 1, doc = "Number of candidates: the usual answer and samples. Default: 6.")
         Optional<Integer> bestOf) {

@@ -21,7 +21,6 @@ import dev.hone.train.loop.Resources;
 import dev.hone.train.report.GuidelineReport;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.settings.ColumnSettings;
-import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.verdict.GuidelineTable;
 import dev.hone.train.verdict.Measurement;
 import java.nio.file.Path;
@@ -36,9 +35,9 @@ import java.util.stream.IntStream;
 final class RemoteEvaluateCommand extends Command {
     @SettingGroup("Evaluation")
     record Settings(
-            @Setting(required = true, files = true, doc = RewardSettings.GUIDELINES)
+            @Setting(required = true, files = true, doc = GuidelineReward.Settings.FILE)
             Path guidelines,
-            @Setting(doc = RewardSettings.RATER)
+            @Setting(doc = GuidelineReward.Settings.RATER)
             String rater,
             @Setting(required = true, doc = "Folder for guidelines.json and report.html.")
             Path out) {}

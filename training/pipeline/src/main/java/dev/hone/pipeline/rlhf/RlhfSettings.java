@@ -7,7 +7,6 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.rater.Rater;
-import dev.hone.pipeline.teach.TeachSettings;
 import dev.hone.reward.registry.Judges;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.ReadMode;
@@ -53,9 +52,10 @@ public record RlhfSettings(
         @Setting(doc = "Markdown file with a list of guidelines, which the model learns; docs/guidelines.md describes it."
                 + " People as raters see any text.")
         Optional<Path> guidelines,
-        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = TeachSettings.TEACHER)
+        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = "Model that writes the first replies by the guidelines: a"
+                + " URL, judge(url=…), a folder or a name on the hub. Default: the model's own samples.")
         Optional<Path> teacher,
-        @Setting(doc = TeachSettings.TEACHER_URL)
+        @Setting(doc = "The teacher, if it is a service.")
         String teacherUrl,
         @Setting(min = 1, max = 100, doc = "Number of people who rate each pair. Default: 1. The folder stores it,"
                 + " like the next five settings.")

@@ -9,7 +9,6 @@ import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.PromptWriter;
 import dev.hone.reward.registry.Judges;
 import dev.hone.text.Message;
-import dev.hone.train.settings.RewardSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +18,13 @@ import java.util.OptionalLong;
 /** The guidelines and the teacher of a {@link TeachStage}. The key {@code model} names the student. */
 @SettingGroup("Teacher")
 public record TeachSettings(
-        @Setting(files = true, required = true, doc = RewardSettings.GUIDELINES)
+        @Setting(files = true, required = true, doc = GuidelineReward.Settings.FILE)
         Path guidelines,
-        @Setting(doc = RewardSettings.RATER)
+        @Setting(doc = GuidelineReward.Settings.RATER)
         String rater,
-        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = TeachSettings.TEACHER)
+        @Setting(names = Setting.Names.MODEL, others = "teacher_url", doc = "Folder or hub name of the teacher.")
         Optional<Path> teacher,
-        @Setting(doc = TeachSettings.TEACHER_URL)
+        @Setting(doc = "The teacher, if it is a service: a URL, or judge(url=…).")
         String teacherUrl,
         @Setting(min = 0, max = 100_000, doc = "Number of further prompts that the teacher writes. Default: as many as the given ones"
                 + " lack of " + TeachSettings.ENOUGH_PROMPTS + ".")
@@ -37,9 +36,6 @@ public record TeachSettings(
         int attempts,
         @Setting(required = true, doc = "Folder for the demonstrations.")
         Path out) {
-    public static final String TEACHER = "Model that writes the first replies by the guidelines: a URL, judge(url=…), a folder or a"
-            + " name on the hub. Default: the model's own samples.";
-    public static final String TEACHER_URL = "The teacher, if it is a service.";
     static final int ENOUGH_PROMPTS = 300;
     static final int TAUGHT = 1000;
     /** More of the model's own samples teach it less than the same time in reinforcement learning. */

@@ -52,6 +52,9 @@ public final class GuidelineReward implements BatchReward {
      * @param rater a URL or {@code judge(…)}; empty if rewards check all guidelines
      */
     public record Settings(Path file, String rater) implements Judges.Spec {
+        public static final String FILE = "Markdown file with a list of guidelines for the answers; docs/guidelines.md describes it.";
+        public static final String RATER = "Chat model that checks the guidelines: a URL, or judge(url=…).";
+
         /** @throws dev.hone.config.ConfigException with the mistakes in the file, or if it needs a rater */
         public RewardRules.Chosen chosen() {
             Optional<Guideline> open = Guidelines.read(file).written().stream().filter(Guideline::needsRater)

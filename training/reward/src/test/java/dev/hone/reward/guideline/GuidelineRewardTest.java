@@ -35,9 +35,7 @@ class GuidelineRewardTest {
     private final List<String> notes = new ArrayList<>();
 
     @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable each : owned) { each.close(); }
-    }
+    void close() throws Exception { for (AutoCloseable each : owned) { each.close(); } }
 
     private GuidelineReward open(String rules, String rater) throws IOException {
         GuidelineReward.Settings settings = new GuidelineReward.Settings(

@@ -18,7 +18,6 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.TaskReader;
 
@@ -38,7 +37,7 @@ public final class MethodChoice {
                     "reward_model_path",
                     "reward_model_name_or_path"}, doc = "Folder of a reward model.")
             Optional<Path> rewardModel,
-            @Setting(files = true, doc = RewardSettings.GUIDELINES)
+            @Setting(files = true, doc = "Markdown file with guidelines, which are the reward; docs/guidelines.md describes it.")
             Optional<Path> guidelines,
             @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.")
             Optional<String> environment,

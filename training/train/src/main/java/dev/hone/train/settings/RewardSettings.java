@@ -26,9 +26,9 @@ public record RewardSettings(
         Optional<Path> rewardModel,
         @Setting(doc = "Label whose score is the reward, if reward_model is a classifier, such as POSITIVE.")
         Optional<String> rewardLabel,
-        @Setting(files = true, doc = RewardSettings.GUIDELINES)
+        @Setting(files = true, doc = GuidelineReward.Settings.FILE)
         Optional<Path> guidelines,
-        @Setting(needs = "guidelines", doc = RewardSettings.RATER)
+        @Setting(needs = "guidelines", doc = GuidelineReward.Settings.RATER)
         String rater,
         @Setting(doc = "Weights of the reward model, the reward functions and the guidelines, in this order; they multiply the"
                 + " weights in reward. Empty = 1 each.")
@@ -46,10 +46,6 @@ public record RewardSettings(
         @Setting(value = "0.6", above = 0, max = 1, needs = "gate_data", doc = "Training starts only if the reward"
                 + " model orders at least this share of gate_data correctly.")
         double gateAccuracy) {
-    public static final String GUIDELINES = "Markdown file with a list of guidelines for the answers; docs/guidelines.md"
-            + " describes it.";
-    public static final String RATER = "Chat model that checks the guidelines: a URL, or judge(url=…).";
-
     public RewardSettings {
         reward = List.copyOf(reward);
         rewardWeights = List.copyOf(rewardWeights);
