@@ -26,7 +26,6 @@ import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.memory.Inference;
-import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
