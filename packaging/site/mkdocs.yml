@@ -27,6 +27,7 @@ nav:
       - 快速上手: zh-CN/first-steps.md
   - Guides:
       - RLHF: rlhf.md
+      - Guidelines: guidelines.md
       - Preferences: guide-preferences.md
       - A reward: guide-rewards.md
       - A format or facts: guide-facts.md
@@ -64,6 +65,7 @@ nav:
       - Pipelines and sweeps: pipeline.md
       - The board: board.md
       - GPUs: gpu.md
+      - A rented GPU: rented-gpu.md
       - Clusters: cluster.md
   - Quality:
       - The verdict: verdict.md

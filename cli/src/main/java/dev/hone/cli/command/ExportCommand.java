@@ -17,7 +17,7 @@ import dev.hone.tensor.Engine;
 import dev.hone.train.checkpoint.OutFiles;
 import dev.hone.train.checkpoint.OutFolder;
 import dev.hone.train.verdict.ExportCheck;
-import dev.hone.train.verdict.NoVerdictException;
+import dev.hone.train.report.NoVerdictException;
 
 /** {@code hone export}: writes a model as a GGUF file for llama.cpp, or as a folder for ONNX Runtime. */
 public final class ExportCommand extends Command {

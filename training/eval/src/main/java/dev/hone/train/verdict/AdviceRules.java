@@ -2,6 +2,7 @@ package dev.hone.train.verdict;
 
 import module java.base;
 
+import dev.hone.train.report.RowKind;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;

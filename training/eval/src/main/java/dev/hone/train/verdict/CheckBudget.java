@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.text.data.DataKind;

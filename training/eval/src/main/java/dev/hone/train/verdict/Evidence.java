@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import dev.hone.train.report.RowKind;
 import module java.base;
 
 /**

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubFolder;
 import dev.hone.model.backbone.Decoder;

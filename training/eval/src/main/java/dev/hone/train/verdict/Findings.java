@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;

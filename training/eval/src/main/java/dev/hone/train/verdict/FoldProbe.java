@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;

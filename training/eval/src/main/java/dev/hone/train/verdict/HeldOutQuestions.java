@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.TrainingRecord;
 import dev.hone.text.Message;

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.config.Config;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;

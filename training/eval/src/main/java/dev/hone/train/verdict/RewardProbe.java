@@ -1,5 +1,7 @@
 package dev.hone.train.verdict;
 
+import dev.hone.train.report.NoVerdictException;
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.RowList;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.ReplyDecoder;

@@ -2,6 +2,8 @@ package dev.hone.train.verdict;
 
 import module java.base;
 
+import dev.hone.train.report.NoVerdictException;
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.hub.Hub;

@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;

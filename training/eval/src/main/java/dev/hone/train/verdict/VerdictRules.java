@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;

@@ -2,6 +2,7 @@ package dev.hone.train.verdict;
 
 import module java.base;
 
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;

@@ -35,7 +35,7 @@ import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.verdict.NoVerdictException;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.train.verdict.ReplyWriter;
 
 /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.train.report.RowKind;
 import dev.hone.reward.RewardInput;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.testkit.Shared;

@@ -1,7 +1,6 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import dev.hone.text.data.rating.BinaryLabel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -134,9 +133,12 @@ public final class ToolExports {
         List<String> winners = fields.propertyNames().stream().filter(name -> WINNERS.contains(RatingCell.words(name)))
                 .toList();
         if (winners.size() == WINNERS.size()) {
-            List<String> marked = winners.stream().filter(name -> BinaryLabel.of(fields.path(name))
-                    .orElseThrow(() -> row.unexpected(name, fields.path(name), "true or false")) == BinaryLabel.GOOD)
-                    .toList();
+            winners.stream().filter(name -> !RatingCell.text(fields.path(name)).matches("(?i)[01](\\.0)?|true|false"))
+                    .forEach(name -> {
+                        throw row.unexpected(name, fields.path(name), "true or false");
+                    });
+            List<String> marked = winners.stream()
+                    .filter(name -> RatingCell.text(fields.path(name)).matches("(?i)1.*|true")).toList();
             if (marked.size() != 1) {
                 throw row.bad(String.join(", ", winners), "found " + marked.size() + " winners, expected one");
             }

@@ -1,4 +1,4 @@
-package dev.hone.train.verdict;
+package dev.hone.train.report;
 
 import dev.hone.config.HoneException;
 

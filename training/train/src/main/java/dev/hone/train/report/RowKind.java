@@ -1,4 +1,4 @@
-package dev.hone.train.verdict;
+package dev.hone.train.report;
 
 /** The origin of the rows of a check. Only held-out rows can show that a model is better. */
 public enum RowKind {
