@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the three RLHF commands of the READMEs on a tiny model. */
+/** Runs the RLHF commands of the READMEs on a tiny model. */
 @Tag("slow")
 class RlhfRecipeTest {
     private static final String SHORT = "--dtype fp32 --max_steps 2 --verdict false --max_completion_length 4"
@@ -63,6 +63,18 @@ class RlhfRecipeTest {
                 + " --chat_template none --keep_truncated true --ratings 120 " + SHORT);
         assertThat(run.code()).as(run.err()).isEqualTo(PipelineOutput.WAITING); // it has no terminal
         assertThat(RatingFolder.waiting(folder.resolve("runs/rated")).orElseThrow().asked()).isNotEmpty();
+    }
+
+    @Test
+    void theRecipeOfGuidelinesNeedsNoServiceAndTestsOtherWordings() throws IOException {
+        Cli run = run(shown("hone recipe guidelines")
+                + " --model MODEL --chat_template chatml --out runs/shop --skip sft"
+                + " --dtype fp32 --max_steps 1 --verdict false --max_completion_length 4 --comparisons 6 --rehearsal_rows 0");
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.out()).contains("All guidelines together", "on 300 prompts",
+                "A good answer keeps all guidelines");
+        assertThat(Files.readAllLines(folder.resolve("runs/guidelines-data/test.jsonl"))).hasSize(300)
+                .doesNotContainAnyElementsOf(Files.readAllLines(folder.resolve("runs/guidelines-data/prompts.jsonl")));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.hone.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.cli.Command;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
@@ -25,8 +26,11 @@ class PagesTest {
     /** Settings of all commands, flags that are no settings, and flags of spark-submit, docker and the linters. */
     private static final Set<String> SETTINGS = Stream
             .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix"),
-                    Stream.concat(Main.COMMANDS.all().stream(), Stream.of(planOfPipelines()))
-                            .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()))
+                    Stream.concat(
+                            Stream.concat(Main.COMMANDS.all().stream(), Stream.of(planOfPipelines()))
+                                    .map(Command::settings),
+                            Main.COMMANDS.stages().stream().map(Stage::settings))
+                            .flatMap(settings -> ConfigReader.of(settings).keys().stream()))
             .collect(Collectors.toSet());
 
     private static Command planOfPipelines() {

@@ -59,7 +59,9 @@ public record CheckBudget(double floor, double runRows, double passes, double ru
     }
 
     /** The number of rows that fit, if checking one costs {@code cost} tokens. */
-    public int rows(double trained, double cost) { return (int) Math.min(mostRows(), tokens(trained) / cost); }
+    public int rows(double trained, double cost) {
+        return (int) Math.min(mostRows(runRows), tokens(trained) / cost);
+    }
 
     /** As {@link #rows}, but ends the check if too few fit. */
     public int requireRows(double trained, double cost) {
@@ -71,7 +73,8 @@ public record CheckBudget(double floor, double runRows, double passes, double ru
         return rows;
     }
 
-    private int mostRows() { return (int) Math.clamp(runRows, SHORT_RUN_ROWS, MOST_ROWS); }
+    /** The most rows that one measurement checks after a run on this many. */
+    public static int mostRows(double runRows) { return (int) Math.clamp(runRows, SHORT_RUN_ROWS, MOST_ROWS); }
 
     /** Indices of rows in a fixed random order, because files are often sorted. */
     public static int[] draw(int size) {

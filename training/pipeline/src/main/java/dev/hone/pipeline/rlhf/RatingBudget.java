@@ -2,6 +2,7 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 
+import dev.hone.train.verdict.CheckBudget;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.pipeline.compare.CompareStage;
@@ -53,13 +54,15 @@ final class RatingBudget {
         if (settings.followsGuidelines()) {
             int tokens = answerTokens + RowSize.UNWRITTEN.orRead(List.of(), rows::prompts).tokens();
             int given = rows.count(StageRows.PROMPTS);
+            // The policy is evaluated up to three times, and its verdict measures two models.
+            long checks = 3L * rows.count(StageRows.heldOut(StageRows.PROMPTS)) + 2L * CheckBudget.mostRows(training);
             Optional<TeachSettings> teach = stages.stream().filter(stage -> stage.name().equals(TeachStage.NAME))
                     .findFirst()
                     .map(stage -> stage.settings(TeachSettings.class));
             Stream.of(teach.flatMap(stage -> stage.forecast(given, tokens)),
                     new GuidelineReward.Settings(settings.guidelines().orElseThrow(), settings.rater()).forecast(
                             "all stages",
-                            teach.map(stage -> stage.replies(given)).orElse(0) + training + compared, tokens))
+                            teach.map(stage -> stage.replies(given)).orElse(0) + training + checks + compared, tokens))
                     .flatMap(Optional::stream).forEach(line -> lines.add(PipelineEstimate.summary("plan: " + line)));
             return lines;
         }
