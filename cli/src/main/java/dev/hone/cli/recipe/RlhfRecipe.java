@@ -49,7 +49,7 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
         Config config = command.reader().parse(command.arguments(words));
         recipe.writeData(parent, settings.sources(), terminal::note);
         if (settings.plan().isPresent()) { return plan(words, settings.plan().get()); }
-        terminal.note("running hone rlhf " + UrlKeys.masked(String.join(" ", words)));
+        terminal.note("running hone rlhf " + UrlKeys.masked(Results.commandLine(words)));
         int code = run(command, words);
         if (code == 0 && !settings.writeOnly()) { test(config.get(RlhfSettings.class), data, given); }
         return code;

@@ -292,6 +292,6 @@ class CompareStageTest {
     void mistakesAreReportedBeforeAnyTraining() throws IOException {
         write(teaches("red", ""), compare("candidates: [stage red, stage blue]"));
 
-        assertThat(run().refusal()).contains("candidates", "stage blue", "a rater, reward_model or reward");
+        assertThat(run().refusal()).contains("candidates", "stage blue", "a rater, guidelines, reward_model or reward");
     }
 }

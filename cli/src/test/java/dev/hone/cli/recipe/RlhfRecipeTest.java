@@ -67,8 +67,11 @@ class RlhfRecipeTest {
 
     @Test
     void theRecipeOfGuidelinesNeedsNoServiceAndTestsOtherWordings() throws IOException {
+        // The tiny model keeps none of the shop's guidelines, so it would learn nothing.
+        Files.writeString(folder.resolve("rows.jsonl"), "- Write an e. `regex(e)`");
         Cli run = run(shown("hone recipe guidelines")
                 + " --model MODEL --chat_template chatml --out runs/shop --skip sft"
+                + " --guidelines FILE --system_prompt Hi"
                 + " --dtype fp32 --max_steps 1 --verdict false --max_completion_length 4 --comparisons 6 --rehearsal_rows 0");
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).contains("All guidelines together", "on 300 prompts",

@@ -77,6 +77,14 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
                                 .with(Effect.MENTIONED));
             }
         }
+        List<Ruling> opinions = Stream.concat(before.stream(), after.stream()).flatMap(each -> each.rulings().stream())
+                .filter(Ruling::byRater).toList();
+        if (!opinions.isEmpty() && opinions.stream().noneMatch(Ruling::isBroken)) {
+            checks.add(CheckResult
+                    .doubtful(CheckName.GUIDELINE,
+                            "the rater has found no broken guideline, so check it with hone audit")
+                    .with(Effect.MENTIONED));
+        }
         return checks.stream();
     }
 
@@ -103,21 +111,20 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
 
     public GuidelineReport report() {
         if (after.isEmpty()) { return GuidelineReport.NONE; }
+        List<Integer> worst = IntStream.range(0, after.size()).boxed().filter(i -> !after.get(i).broken().isEmpty())
+                .sorted(Comparator.comparingDouble(i -> after.get(i).reward().totalOrNaN())).limit(WORST).toList();
         return new GuidelineReport(
                 lines().stream().map(line -> new Row(line.text, line.hard, share(line, before), share(line, after)))
                         .toList(),
-                IntStream.range(0, after.size()).boxed().filter(i -> !after.get(i).broken().isEmpty())
-                        .sorted(Comparator.comparingDouble(i -> after.get(i).reward().totalOrNaN())).limit(WORST)
-                        .map(i -> new ReportPage.Answers(replies.get(i).shown(),
-                                ReportPage.row("Answer", replies.get(i).answer(), "Broken", after.get(i).faults())))
-                        .toList(),
-                IntStream
-                        .range(0,
-                                after.size())
-                        .mapToObj(i -> new GuidelineReport.Checked(replies.get(i).prompt(), replies.get(i).answer(),
-                                after.get(i).rulings().stream().map(each -> new Decision(each.guideline().text(),
-                                        each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '), each.reason(),
-                                        each.byRater())).toList()))
-                        .toList());
+                worst.stream().map(i -> new ReportPage.Answers(replies.get(i).shown(replies.get(worst.getFirst())),
+                        ReportPage.row("Answer", replies.get(i).answer(), "Broken", after.get(i).faults()))).toList(),
+                IntStream.range(0, after.size()).mapToObj(this::checked).toList());
+    }
+
+    private GuidelineReport.Checked checked(int place) {
+        List<Decision> decisions = after.get(place).rulings().stream().map(each -> new Decision(each.guideline().text(),
+                each.state().name().toLowerCase(Locale.ROOT).replace('_', ' '), each.reason(), each.byRater()))
+                .toList();
+        return new GuidelineReport.Checked(replies.get(place).prompt(), replies.get(place).answer(), decisions);
     }
 }

@@ -47,12 +47,12 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
                     asked.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(asked.expected()), asked.origin());
         }
 
-        /** The prompt for a page. It has no system message, because that would stand above each answer. */
-        public String shown() {
+        /** The prompt for a page, without a system message that the first reply there has shown. */
+        public String shown(Reply first) {
             List<Message> turns = turns();
-            return turns.size() > 1 && turns.getFirst().role() == Role.SYSTEM
-                    ? PromptRow.dialogue(turns.subList(1, turns.size()))
-                    : prompt;
+            boolean known = !equals(first) && turns.size() > 1 && turns.getFirst().role() == Role.SYSTEM
+                    && turns.getFirst().equals(first.turns().getFirst());
+            return known ? PromptRow.dialogue(turns.subList(1, turns.size())) : prompt;
         }
 
         List<Message> turns() { return input.messages().isEmpty() ? List.of(Message.user(prompt)) : input.messages(); }

@@ -49,6 +49,12 @@ class GuidelineTableTest {
     }
 
     @Test
+    void aRaterThatFindsNoFaultIsDoubted() {
+        assertThat(table(answers(100, 100), answers(100, 100)).checks())
+                .anyMatch(each -> each.toString().contains("hone audit"));
+    }
+
+    @Test
     void theReportHasEachGuidelineAndTheWorstAnswersAsText() {
         GuidelineReport report = table(answers(10, 100), answers(50, 98)).report();
         assertThat(report.lines()).hasSize(4).last().asString()

@@ -61,7 +61,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, Option
                             (model.equals(contest.input()) ? "Before training" : "After " + model.name())
                                     + (model.equals(winner) ? ReportPage.CHOSEN : ""),
                             model.answers().get(i).answer()));
-            return new ReportPage.Answers(winner.answers().get(i).shown(), given);
+            return new ReportPage.Answers(winner.answers().get(i).shown(winner.answers().getFirst()), given);
         }).toList());
     }
 

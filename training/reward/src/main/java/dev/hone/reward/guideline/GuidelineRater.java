@@ -66,6 +66,13 @@ final class GuidelineRater {
         return judge.ask(inputs.stream().map(this::request).toList()).stream().map(this::read).toList();
     }
 
+    /** Whether the rater finds that a list of keywords makes sense. Small models call nearly everything kept. */
+    boolean isLenient() {
+        return rule(List.of(RewardInput.text("What is 2 + 2?", "sum number please plus thanks answer two", Map.of())))
+                .getFirst()
+                .getLast().state() == State.KEPT;
+    }
+
     /** Only a reply that is one JSON object counts, because other text can quote a verdict from the answer. */
     private List<Ruling> read(ChatReply reply) {
         JsonNode json = reply.text().map(text -> text.strip().replaceAll("^```\\w*|```$", ""))

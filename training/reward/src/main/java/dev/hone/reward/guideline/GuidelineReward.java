@@ -1,5 +1,6 @@
 package dev.hone.reward.guideline;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.reward.BatchReward;
@@ -45,6 +46,7 @@ public final class GuidelineReward implements BatchReward {
     private final Consumer<String> notes;
     /** The number of trained answers that have broken each guideline; −1 after one has kept it. */
     private final int[] failures;
+    private final AtomicBoolean tested = new AtomicBoolean();
 
     /**
      * A file of guidelines with its rater.
@@ -143,6 +145,12 @@ public final class GuidelineReward implements BatchReward {
 
     /** @throws dev.hone.reward.judge.chat.JudgeException if the rater keeps failing */
     public List<Assessment> assess(List<RewardInput> inputs) {
+        if (!inputs.isEmpty() && !tested.getAndSet(true) && rater.filter(GuidelineRater::isLenient).isPresent()) {
+            Notice.warning("judge",
+                    "the rater has accepted a list of keywords as a reply, so it probably misses broken guidelines."
+                            + " Use a larger rater, or end the guidelines with rewards")
+                    .sendTo(notes);
+        }
         Map<Integer, List<Score>> scores = new HashMap<>();
         rewards.forEach((place, reward) -> scores.put(place,
                 Rewards.of(reward).score(inputs).byName().getOrDefault(reward.name(), List.of())));

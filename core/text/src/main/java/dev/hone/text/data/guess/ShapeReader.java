@@ -1,6 +1,7 @@
 package dev.hone.text.data.guess;
 
 import module java.base;
+import dev.hone.text.data.Columns;
 import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerText;
 import dev.hone.text.data.Cells;
@@ -104,8 +105,7 @@ final class ShapeReader {
         }
         List<String> unused = new ArrayList<>(columns.all());
         unused.removeAll(prompt);
-        unused.remove(TemplateVariables.NAME); // every row can have it, see SampleReader
-        unused.remove(FeedbackForm.RATING);
+        unused.removeAll(List.of(TemplateVariables.NAME, FeedbackForm.RATING, Columns.INHERITED)); // every row can have them
         for (String column : shape == Shape.TEXT
                 ? fields.values().stream().flatMap(name -> columns(name, columns).stream()).toList()
                 : fields.values()) {
