@@ -77,34 +77,43 @@ final class Lesson {
     }
 
     /**
-     * The student samples again for each prompt that has no passing reply. It then sees its best replies to other prompts, which
-     * a small model follows better than instructions. Every other sample also has the guidelines.
+     * The student samples again for each prompt that has no passing reply. It then sees its best replies as examples, which a
+     * small model follows better than instructions. Every other batch also has the guidelines.
      */
     void practise(Author model, List<Sample> prompts, int attempts, Random random) {
         for (int attempt = 0; attempt < attempts; attempt++) {
-            for (List<Sample> batch : prompts.stream()
-                    .filter(each -> !best.containsKey(each) || !best.get(each).passes())
-                    .gather(Gatherers.windowFixed(BATCH)).toList()) {
-                List<Reply> ranked = new ArrayList<>(harmless());
-                Collections.shuffle(ranked, random);
-                ranked.sort(Comparator.comparingDouble(Reply::reward).reversed());
-                List<List<Message>> dialogues = new ArrayList<>();
-                for (Sample prompt : batch) {
-                    List<Message> turns = withExamples(prompt, attempt == 0 ? List.of() : ranked);
-                    dialogues.add((dialogues.size() + attempt) % 2 == 0 ? instructed(turns) : turns);
+            // The same guidelines apply to the prompts of a batch. They get the same examples, which are read only once.
+            Map<List<Boolean>, List<Sample>> kinds = prompts.stream()
+                    .filter(each -> reply(each).filter(Reply::passes).isEmpty())
+                    .collect(Collectors.groupingBy(each -> reply(each).map(Reply::applied).orElse(List.of()),
+                            LinkedHashMap::new,
+                            Collectors.toList()));
+            for (Map.Entry<List<Boolean>, List<Sample>> kind : kinds.entrySet()) {
+                int turn = attempt;
+                for (List<Sample> batch : kind.getValue().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+                    boolean instructs = turn++ % 2 == 0;
+                    // Examples that break a guideline would outweigh its sentence.
+                    List<Reply> examples = attempt == 0 ? List.of() : examples(kind.getKey(), instructs, random);
+                    check(batch, model.reply(batch.stream().map(each -> after(examples, each))
+                            .map(turns -> instructs ? instructed(turns) : turns).toList(), attempt));
                 }
-                check(batch, model.reply(dialogues, attempt));
             }
         }
     }
 
-    /** An example must have the guidelines that apply to the prompt, if an earlier reply has shown them. */
-    private List<Message> withExamples(Sample prompt, List<Reply> ranked) {
-        Reply own = best.get(prompt);
+    private Optional<Reply> reply(Sample prompt) { return Optional.ofNullable(best.get(prompt)); }
+
+    /** @param applied empty if it is not known which guidelines apply */
+    private List<Reply> examples(List<Boolean> applied, boolean onlyPassing, Random random) {
+        List<Reply> all = new ArrayList<>(onlyPassing ? passing() : harmless());
+        Collections.shuffle(all, random);
+        return all.stream().filter(each -> applied.isEmpty() || each.applied().equals(applied))
+                .sorted(Comparator.comparingDouble(Reply::reward).reversed()).limit(EXAMPLES).toList().reversed();
+    }
+
+    private static List<Message> after(List<Reply> examples, Sample prompt) {
         List<Message> turns = new ArrayList<>(prompt.prompt().messages());
-        turns.addAll(turns.getFirst().role() == Role.SYSTEM ? 1 : 0, ranked.stream()
-                .filter(each -> own == null || !each.equals(own) && each.applied().equals(own.applied()))
-                .limit(EXAMPLES).toList().reversed().stream()
+        turns.addAll(turns.getFirst().role() == Role.SYSTEM ? 1 : 0, examples.stream()
                 .flatMap(each -> Stream.of(each.prompt.prompt().messages().getLast(), Message.assistant(each.text)))
                 .toList());
         return turns;

@@ -32,7 +32,7 @@ public record TeachSettings(
         @Setting(min = 1, doc = "Maximum number of given prompts that get a reply. Default: " + TeachSettings.TAUGHT
                 + ", or " + TeachSettings.PRACTISED + " without a teacher.")
         Optional<Integer> taughtPrompts,
-        @Setting(value = "5", min = 1, doc = "Without a teacher: the most samples for each prompt.")
+        @Setting(value = "4", min = 1, doc = "Without a teacher: the most samples for each prompt.")
         int attempts,
         @Setting(required = true, doc = "Folder for the demonstrations.")
         Path out) {

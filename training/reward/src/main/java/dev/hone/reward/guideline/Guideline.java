@@ -13,6 +13,8 @@ public record Guideline(String text, String reward) {
     static final String PROGRAM = "program";
     /** It follows the guidelines of each file, so that a list of wanted words cannot win. */
     static final Guideline SENSE = new Guideline("Always give a finished reply that makes sense.", "");
+    /** The part of {@link #SENSE} that Hone checks without a rater. */
+    static final Guideline WHOLE = new Guideline("Always give a finished reply that does not repeat itself.", "");
     private static final Pattern HARD = Pattern.compile("(?i)(never|always)\\b");
 
     /** Whether an answer that breaks it loses against all that keep the hard guidelines. */

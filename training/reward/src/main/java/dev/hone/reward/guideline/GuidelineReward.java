@@ -155,11 +155,12 @@ public final class GuidelineReward implements BatchReward {
         rewards.forEach((place, reward) -> scores.put(place,
                 Rewards.of(reward).score(inputs).byName().getOrDefault(reward.name(), List.of())));
         Iterator<List<Ruling>> rated = rater.map(each -> each.rule(inputs).iterator()).orElse(null);
+        Guideline last = rater.isPresent() ? Guideline.SENSE : Guideline.WHOLE;
         List<Assessment> all = new ArrayList<>();
         for (RewardInput input : inputs) {
             Iterator<Ruling> ofRater = (rated != null
                     ? rated.next()
-                    : List.of(new Ruling(Guideline.SENSE, State.KEPT, "", false))).iterator();
+                    : List.of(new Ruling(last, State.KEPT, "", false))).iterator();
             List<Ruling> rulings = new ArrayList<>();
             for (int i = 0; i < failures.length; i++) {
                 rulings.add(scores.containsKey(i)
@@ -167,7 +168,7 @@ public final class GuidelineReward implements BatchReward {
                         : ofRater.next());
             }
             flaw(input).ifPresent(reason -> rulings.set(rulings.size() - 1,
-                    new Ruling(Guideline.SENSE, State.BROKEN, reason, false)));
+                    new Ruling(last, State.BROKEN, reason, false)));
             all.add(new Assessment(rulings));
         }
         return all;

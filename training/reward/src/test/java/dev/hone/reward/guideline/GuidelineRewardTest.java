@@ -70,6 +70,8 @@ class GuidelineRewardTest {
                 .getFirst();
         assertThat(found.rulings().get(1).state()).isEqualTo(Ruling.State.NOT_APPLICABLE);
         assertThat(found.keepsAll().total()).isOne();
+        assertThat(found.rulings().getLast().guideline().text()).as("only a rater checks the sense")
+                .doesNotContain("sense");
     }
 
     @Test
