@@ -72,8 +72,8 @@ public final class AuditCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Path run = call.get(Settings.class).run();
         List<Case> cases = cases(GuidelineReport.read(run));
-        new Checks().require(!cases.isEmpty(), "run", run + ", which has no decisions of a rater",
-                "the --out of a command with --guidelines and --rater").done();
+        new Checks().require(!cases.isEmpty(), "run", run, "the --out of a command with --guidelines and --rater",
+                "This folder has no decisions of a rater.").done();
         List<JsonNode> keys = cases.stream().map(Case::key).toList();
         // The answers of a later run get another folder.
         Path folder = run.resolve("audit-" + Sha256.hex(JsonText.MAPPER.writeValueAsBytes(keys)).substring(0, 8));

@@ -36,7 +36,8 @@ class DocCommandsTest {
     private static final Map<String, String> NOT_RUN = Map.of("quickstart",
             "takes minutes; QuickstartCommandTest runs it", "serve",
             "runs until it is stopped; ServeCommandTest runs it", "board", "runs until it is stopped", "annotate",
-            "runs until it is stopped", "recipe", "needs published models; RecipeCommandTest runs the files");
+            "runs until it is stopped", "audit", "runs until it is stopped; AuditPageTest runs it", "recipe",
+            "needs published models; RecipeCommandTest runs the files");
     /** Settings that decide how long a command takes. */
     private static final Map<String, String> SHORT = Map.ofEntries(Map.entry("max_steps", "1"),
             Map.entry("per_device_train_batch_size", "16"), Map.entry("max_completion_length", "4"),
@@ -214,7 +215,9 @@ class DocCommandsTest {
             return result(given.stream().map(word -> MEANT.getOrDefault(word, word)).toList());
         }
         Command named = Main.COMMANDS.find(given.getFirst()).orElseThrow();
-        Command command = named.name().equals("plan") ? named.meant(rest, Main.COMMANDS, "hone", _ -> {}) : named;
+        Command command = named.name().matches("plan|evaluate")
+                ? named.meant(rest, Main.COMMANDS, "hone", _ -> {})
+                : named;
         ConfigReader reader = ConfigReader.of(command.settings());
         List<String> words = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
@@ -245,6 +248,7 @@ class DocCommandsTest {
         if (named.name().equals("rlhf")) { words.add("--write_only"); } // RlhfCommandTest runs the stages
         if (line.matches("serve --model runs/\\S+")) { return served(words); }
         if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
+                || line.contains("rules.md --") // which needs a rater; GuidelinesRunTest has one
                 || line.contains("language=python")) { // which this machine may lack
             List<String> arguments = words.subList(1, words.size());
             return reader.parse(command.arguments(arguments), command.bare(arguments)).toMap().isEmpty()

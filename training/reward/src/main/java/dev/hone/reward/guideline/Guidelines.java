@@ -43,8 +43,9 @@ public record Guidelines(String context, List<Guideline> items) {
                 context.add(PLAIN.render(block).strip());
             }
         }
-        new Checks().require(!items.isEmpty(), "guidelines", file + ", which has no list", "a Markdown list",
-                "Write each guideline on a line that begins with \"- \".")
+        new Checks()
+                .require(!items.isEmpty(), "guidelines", file, "a Markdown list",
+                        "The file has no list. Write each guideline on a line that begins with \"- \".")
                 .require(items.size() <= MOST, "guidelines", items.size() + " items in " + file, "at most " + MOST,
                         "Join some, or make them text outside the lists.")
                 .done();
