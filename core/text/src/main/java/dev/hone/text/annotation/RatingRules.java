@@ -1,6 +1,7 @@
 package dev.hone.text.annotation;
 
 import module java.base;
+import dev.hone.config.TextFile;
 import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
@@ -14,7 +15,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record RatingRules(int annotatorsPerRecord, String guidelines) {
     private static final String FILE = "rules.json";
-    private static final int MOST_BYTES = 1 << 20;
+    
 
     /** A folder without stored rules has one annotator for each record, and no guidelines. */
     public static RatingRules read(Path folder) {
@@ -39,19 +40,6 @@ public record RatingRules(int annotatorsPerRecord, String guidelines) {
                 .resolve(FILE);
     }
 
-    /**
-     * Reads a file with guidelines, in UTF-8 or with a byte-order mark.
-     *
-     * @throws dev.hone.config.ConfigException if it is missing or no text
-     */
-    public static String guidelines(Path file) {
-        new Checks().require(Files.isRegularFile(file) && file.toFile().length() <= MOST_BYTES, "guidelines", file,
-                "a text file of at most 1 MiB").done();
-        byte[] bytes = AtomicFiles.read(file);
-        boolean wide = HexFormat.of().formatHex(bytes, 0, Math.min(2, bytes.length)).matches("fffe|feff");
-        String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        new Checks().require(wide || Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)), "guidelines", file,
-                "a text file", "Save it as plain text in UTF-8.").done();
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
+    /** @throws dev.hone.config.ConfigException if the file is missing or no text */
+    public static String guidelines(Path file) { return TextFile.content("guidelines", file); }
 }

@@ -2,12 +2,12 @@ package dev.hone.train.verdict;
 
 import module java.base;
 
-import dev.hone.train.report.RowKind;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Metric;
+import dev.hone.train.report.RowKind;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.JobSettings;
@@ -118,7 +118,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
     /** A learned reward needs the protections first. If completions still do not end, a penalty must outweigh their gain. */
     private Advice afterCollapse() {
         if (evidence.after().task() != Metric.REWARD) { return slower(); }
-        if (RewardPlan.isLearned(settings)
+        if (RewardPlan.isExploitable(settings)
                 && settings.find(ProtectionSettings.class).filter(each -> each.outlierPenalty() == 0).isPresent()) {
             return Advice.of("Train again from the start")
                     .with("outlier_penalty", ProtectionSettings.USUAL_PENALTY).with("stop_on_collapse", true);

@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.JarFiles;
 import dev.hone.model.backbone.Decoder;
@@ -65,7 +66,7 @@ final class GeneralQuestions {
                 boolean knowing) {
             boolean inData = task.filter(each -> Shortcuts.refusals(each.sample()) > 0).isPresent() || Shortcuts
                     .of(settings).named().values().stream().flatMap(List::stream).anyMatch(Shortcuts::refuses);
-            boolean unseen = RewardPlan.isLearned(settings) || settings.run().verdictFirstModel().isPresent();
+            boolean unseen = RewardPlan.isExploitable(settings) || settings.run().verdictFirstModel().isPresent();
             if (!inData && !(knowing && unseen)) { return Optional.empty(); }
             List<String> files = settings.run().verdictQuestions();
             Stream<String> all = files.isEmpty()

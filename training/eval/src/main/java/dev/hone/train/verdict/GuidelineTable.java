@@ -18,7 +18,6 @@ import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.train.verdict.Measurement.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,9 +89,7 @@ public record GuidelineTable(List<Reply> replies, List<Assessment> before, List<
 
     /** The guideline that the later model breaks most often, with a remedy; empty if it breaks none. */
     public Optional<Advice> advice() {
-        return after.stream().flatMap(each -> each.broken().stream())
-                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.counting())).entrySet()
-                .stream()
+        return Assessment.countBroken(after).entrySet().stream()
                 .max(Map.Entry.comparingByValue()).map(most -> Advice.of("Read the worst answers in the report. "
                         + most.getValue() + " of " + after.size() + " break \"" + most.getKey().text()
                         + "\" More prompts, more steps or a stronger teacher can help."));

@@ -2,7 +2,6 @@ package dev.hone.train.verdict;
 
 import module java.base;
 
-import dev.hone.train.report.NoVerdictException;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
@@ -19,6 +18,7 @@ import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.online.collect.Scorers;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Metric;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.RewardSettings;
@@ -33,15 +33,22 @@ public final class Witness {
 
     private Witness() {}
 
-    /** Whether a reward has learned from rows. Guidelines, and a chat model that judges, are the user's rater instead. */
-    static boolean isLearned(RewardRules.Chosen reward) {
-        return RewardPlan.isLearned(List.of(reward)) && !(reward.settings() instanceof JudgeReward.Settings)
-                && !(reward.settings() instanceof GuidelineReward.Settings);
+    /** Whether a reward has learned from rows. A chat model that judges is the user's rater instead. */
+    static boolean isLearned(RewardRules.Chosen reward) { return !learned(List.of(reward)).isEmpty(); }
+
+    /** The rewards that have learned from rows, also those that check a guideline. */
+    private static List<RewardRules.Chosen> learned(List<RewardRules.Chosen> rewards) {
+        return rewards.stream().flatMap(reward -> switch (reward.settings()) {
+            case GuidelineReward.Settings guidelines -> learned(guidelines.rewards()).stream();
+            case JudgeReward.Settings _ -> Stream.empty();
+            default -> Stream.of(reward).filter(_ -> RewardPlan.isExploitable(List.of(reward)));
+        }).toList();
     }
 
     /** Whether one of the judges has trained a model, or has learned the rows of the model or of its reward model. */
-    public static boolean knows(List<RewardRules.Chosen> judges, Path model) {
-        if (judges.stream().noneMatch(Witness::isLearned)) { return false; }
+    public static boolean knows(List<RewardRules.Chosen> all, Path model) {
+        List<RewardRules.Chosen> judges = learned(all);
+        if (judges.isEmpty()) { return false; }
         Set<Path> runs = new LinkedHashSet<>();
         addRuns(model, runs);
         return runs.stream().anyMatch(run -> areAmong(judges, rewards(run)))
@@ -58,6 +65,8 @@ public final class Witness {
     private static List<RewardRules.Chosen> rewards(Path run) {
         StoredManifest manifest = StoredManifest.read(run);
         List<RewardRules.Chosen> all = new ArrayList<>();
+        TryParse.path(manifest.text("guidelines")).filter(Files::isRegularFile)
+                .ifPresent(file -> all.addAll(new GuidelineReward.Settings(file, "").rewards()));
         for (String key : List.of("reward", "cost")) {
             TryParse.path(manifest.text(key + "_model")).filter(model -> model.getParent() != null)
                     .map(model -> Files.exists(model)
@@ -75,9 +84,8 @@ public final class Witness {
     }
 
     private static boolean areAmong(List<RewardRules.Chosen> judges, List<RewardRules.Chosen> trained) {
-        return judges.stream().filter(Witness::isLearned)
-                .anyMatch(judge -> trained.stream().anyMatch(reward -> reward.settings().equals(judge.settings())))
-                || RewardPlan.models(judges).stream().anyMatch(judge -> RewardPlan.models(trained).stream()
+        return learned(judges).stream().anyMatch(judge -> learned(trained).stream().anyMatch(reward -> reward.settings().equals(judge.settings())))
+                || RewardPlan.models(learned(judges)).stream().anyMatch(judge -> RewardPlan.models(learned(trained)).stream()
                         .anyMatch(model -> haveSameRows(judge, model)));
     }
 

@@ -78,10 +78,11 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, Option
     }
 
     Verdict verdict() {
+        Optional<GuidelineTable> table = table();
         Findings found = Findings.of(task()).and(matches.stream().map(this::step))
                 .and(won().stream().flatMap(this::checks))
-                .and(table().stream().flatMap(GuidelineTable::checks)).and(remarks.stream());
-        return found.written(advice(found)).with(contest.places().stream().limit(SHOWN).map(i -> {
+                .and(table.stream().flatMap(GuidelineTable::checks)).and(remarks.stream());
+        return found.written(advice(found, table)).with(contest.places().stream().limit(SHOWN).map(i -> {
             Reply before = contest.input().answers().get(i);
             return new RunVerdict.Answer(before.prompt(), "", before.answer(), subject().answers().get(i).answer());
         }).toList(), Optional.empty());
@@ -190,8 +191,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, Option
         return checks.stream();
     }
 
-    private Advice advice(Findings found) {
-        Optional<Advice> broken = table().flatMap(GuidelineTable::advice)
+    private Advice advice(Findings found, Optional<GuidelineTable> table) {
+        Optional<Advice> broken = table.flatMap(GuidelineTable::advice)
                 .filter(_ -> found.outcome() != Outcome.UNCHECKED);
         if (broken.isPresent()) { return broken.get(); }
         if (found.gained() && found.outcome() != Outcome.UNCHECKED) {

@@ -32,6 +32,8 @@ public final class GuidelineJudge implements Rater {
         this.guidelines = new GuidelineReward.Settings(file, rater).chosen();
     }
 
+    public RewardRules.Chosen reward() { return guidelines; }
+
     @Override public String name() { return "the guidelines"; }
 
     @Override

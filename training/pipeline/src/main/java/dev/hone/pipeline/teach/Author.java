@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 
 /** A hosted or a local model that replies to dialogues. Both store their replies, so a resumed stage gets the same ones. */
 interface Author {
@@ -36,14 +35,15 @@ interface Author {
         };
     }
 
-    /** @param greedy tests the number of a sample. Others have the stage's temperature. */
-    static Author local(AnswerSampler.Source source, ModelText text, IntPredicate greedy) {
+    /** A teacher answers greedily. So does a student at first; it then samples, and its finished sentences count if it is cut off. */
+    static Author local(AnswerSampler.Source source, ModelText text, boolean isTeacher) {
         return (dialogues, sample) -> source.answers(dialogues.stream()
                 .map(turns -> new Passage.Dialogue(turns, List.of(), Map.of("enable_thinking", false)))
                 .map(prompt -> new AnswerSampler.Draw(
                         new PromptRow(0, new Sample(prompt, List.of(), Map.of()), text.encode(prompt)),
-                        sample, greedy.test(sample)))
+                        sample, isTeacher || sample == 0))
                 .toList(), Double.POSITIVE_INFINITY).orElseThrow(CancellationException::new).stream()
-                .map(reply -> Optional.of(reply.answer()).filter(_ -> reply.stop() != StopReason.LENGTH)).toList();
+                .map(reply -> reply.stop() != StopReason.LENGTH ? Optional.of(reply.answer())
+                        : Optional.of(Draft.finished(reply.answer())).filter(part -> !isTeacher && !part.isEmpty())).toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.hone.pipeline.teach;
 
+import java.util.Set;
 import dev.hone.pipeline.io.Results;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.guideline.Assessment;
@@ -12,13 +13,13 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Sample;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -28,8 +29,7 @@ import java.util.stream.Stream;
 /** Collects replies that keep all guidelines, one for each prompt. */
 final class Lesson {
     private static final int BATCH = 32;
-    /** The replies that the student sees before a prompt. */
-    private static final int EXAMPLES = 4;
+    
 
     private final GuidelineReward reward;
     private final ModelText student;
@@ -38,6 +38,7 @@ final class Lesson {
     /** The reply with the highest reward for each prompt. */
     private final Map<Sample, Reply> best = new LinkedHashMap<>();
     private final List<Assessment> assessed = new ArrayList<>();
+    private final Map<String, Set<String>> shared = new LinkedHashMap<>();
     private int unwritten;
 
     record Reply(Sample prompt, String text, Assessment rulings) {
@@ -45,9 +46,7 @@ final class Lesson {
 
         boolean passes() { return rulings.keepsAll().totalOrNaN() == 1; }
 
-        List<Boolean> applied() {
-            return rulings.rulings().stream().map(each -> each.state() != Ruling.State.NOT_APPLICABLE).toList();
-        }
+        
     }
 
     /** @param limit the most tokens of the student's answers */
@@ -77,46 +76,25 @@ final class Lesson {
     }
 
     /**
-     * The student samples again for each prompt that has no passing reply. It then sees its best replies as examples, which a
-     * small model follows better than instructions. Every other batch also has the guidelines.
+     * The student samples again for each prompt that has no passing reply, every other time with the guidelines. It gets no
+     * replies as examples: it would copy the first one that passes, whether that makes sense or not.
      */
-    void practise(Author model, List<Sample> prompts, int attempts, Random random) {
+    void practise(Author model, List<Sample> prompts, int attempts) {
+        Map<Sample, Draft> drafts = new HashMap<>();
         for (int attempt = 0; attempt < attempts; attempt++) {
-            // The same guidelines apply to the prompts of a batch. They get the same examples, which are read only once.
-            Map<List<Boolean>, List<Sample>> kinds = prompts.stream()
-                    .filter(each -> reply(each).filter(Reply::passes).isEmpty())
-                    .collect(Collectors.groupingBy(each -> reply(each).map(Reply::applied).orElse(List.of()),
-                            LinkedHashMap::new,
-                            Collectors.toList()));
-            for (Map.Entry<List<Boolean>, List<Sample>> kind : kinds.entrySet()) {
-                int turn = attempt;
-                for (List<Sample> batch : kind.getValue().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-                    boolean instructs = turn++ % 2 == 0;
-                    // Examples that break a guideline would outweigh its sentence.
-                    List<Reply> examples = attempt == 0 ? List.of() : examples(kind.getKey(), instructs, random);
-                    check(batch, model.reply(batch.stream().map(each -> after(examples, each))
-                            .map(turns -> instructs ? instructed(turns) : turns).toList(), attempt));
-                }
+            boolean instructs = attempt % 2 == 1;
+            for (List<Sample> batch : prompts.stream().filter(each -> !best.containsKey(each) || !best.get(each).passes()).toList()
+                    .stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+                List<Optional<String>> samples = model.reply(batch.stream().map(each -> each.prompt().messages())
+                        .map(turns -> instructs ? instructed(turns) : turns).toList(), attempt);
+                check(batch, IntStream.range(0, batch.size()).mapToObj(i -> samples.get(i).map(drafts.computeIfAbsent(batch.get(i), this::draft)::add)).toList());
             }
         }
     }
 
-    private Optional<Reply> reply(Sample prompt) { return Optional.ofNullable(best.get(prompt)); }
-
-    /** @param applied empty if it is not known which guidelines apply */
-    private List<Reply> examples(List<Boolean> applied, boolean onlyPassing, Random random) {
-        List<Reply> all = new ArrayList<>(onlyPassing ? passing() : harmless());
-        Collections.shuffle(all, random);
-        return all.stream().filter(each -> applied.isEmpty() || each.applied().equals(applied))
-                .sorted(Comparator.comparingDouble(Reply::reward).reversed()).limit(EXAMPLES).toList().reversed();
-    }
-
-    private static List<Message> after(List<Reply> examples, Sample prompt) {
-        List<Message> turns = new ArrayList<>(prompt.prompt().messages());
-        turns.addAll(turns.getFirst().role() == Role.SYSTEM ? 1 : 0, examples.stream()
-                .flatMap(each -> Stream.of(each.prompt.prompt().messages().getLast(), Message.assistant(each.text)))
-                .toList());
-        return turns;
+    private Draft draft(Sample prompt) {
+        return new Draft(prompt.prompt().text(), texts -> reward.assessByRewards(texts.stream().map(text -> input(prompt, text)).toList()).stream()
+                .mapToDouble(each -> each.reward().totalOrNaN()).toArray(), shared);
     }
 
     private List<Message> instructed(List<Message> prompt) {
@@ -167,11 +145,8 @@ final class Lesson {
     /** The numbers of all replies, and of those that break each guideline. */
     String summary() {
         return count() + Results.remark(unwritten, "were cut off or refused")
-                + assessed.stream().flatMap(each -> each.broken().stream())
-                        .collect(Collectors.groupingBy(each -> each.guideline().text(), LinkedHashMap::new,
-                                Collectors.counting()))
-                        .entrySet().stream()
-                        .map(each -> Results.remark(each.getValue(), "break \"" + each.getKey() + "\""))
+                + Assessment.countBroken(assessed).entrySet().stream()
+                        .map(each -> Results.remark(each.getValue(), "break \"" + each.getKey().text() + "\""))
                         .collect(Collectors.joining());
     }
 

@@ -32,13 +32,13 @@ public record TeachSettings(
         @Setting(min = 1, doc = "Maximum number of given prompts that get a reply. Default: " + TeachSettings.TAUGHT
                 + ", or " + TeachSettings.PRACTISED + " without a teacher.")
         Optional<Integer> taughtPrompts,
-        @Setting(value = "4", min = 1, doc = "Without a teacher: the most samples for each prompt.")
+        @Setting(value = "8", min = 1, doc = "Without a teacher: the most samples for each prompt.")
         int attempts,
         @Setting(required = true, doc = "Folder for the demonstrations.")
         Path out) {
     static final int ENOUGH_PROMPTS = 300;
     static final int TAUGHT = 1000;
-    /** More of the model's own samples teach it less than the same time in reinforcement learning. */
+    /** Each prompt needs several samples, so this number keeps the stage within minutes on a CPU. */
     static final int PRACTISED = 96;
 
     public TeachSettings {

@@ -108,7 +108,7 @@ public record TeachStage() implements Stage {
             if (settings.hasTeacher()) {
                 lesson.teach(author, Stream.concat(given.stream(), further.stream()).toList());
             } else {
-                lesson.practise(author, given, settings.attempts(), new Random(sampling.seed()));
+                lesson.practise(author, given, settings.attempts());
             }
             int missing = settings.furtherPrompts(text.training().size()) - further.size();
             if (missing > 0) {
@@ -140,8 +140,7 @@ public record TeachStage() implements Stage {
                 new PromptText(text, List.of(), List.of(), Optional.empty(), List.of()), settings.out(), context)
                 .open(author(config), Sampling.GREEDY);
         owned.add(source);
-        // With its first examples, a small model stays nearer to the prompt if it does not sample.
-        return Author.local(source, text, attempt -> settings.hasTeacher() || attempt == 1);
+        return Author.local(source, text, settings.hasTeacher());
     }
 
     /** New last messages after the system prompt of a given one. None is a copy of a held-out prompt. */

@@ -24,7 +24,7 @@ final class OnlineRules {
     static void choose(SettingRules run, Objectives.Entry method) {
         // A policy can exploit any rater, so all rewards of RLHF count as learned.
         boolean learned = run.stage.isPresent() || RewardPlan
-                .isLearned(Config.with(ConfigReader.record(RewardSettings.class, Map.of()), run.given).chosen());
+                .isExploitable(Config.with(ConfigReader.record(RewardSettings.class, Map.of()), run.given).chosen());
         int group = (int) run.number("num_generations", USUAL_GROUP);
         boolean usual = method.name().equals(run.task.supervision().method());
         if (!usual) { run.chosen.put("num_generations", group); }
@@ -46,8 +46,8 @@ final class OnlineRules {
         LearningRate.choose(run, run.isFull() ? 0.1 : adapter, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
             run.rehearse(REHEARSED);
-            // Guidelines decide the lengths themselves. Without a KL term, a group whose answers all pass is not trained.
-            run.chosen.put("beta", onlyGuidelines(run.given) ? 0.0 : 0.05);
+            run.chosen.put("beta", 0.05);
+            // Guidelines decide the lengths themselves.
             if (!run.gives("environment") && !onlyGuidelines(run.given)) {
                 run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY);
             }

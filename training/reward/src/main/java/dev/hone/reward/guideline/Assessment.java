@@ -1,7 +1,9 @@
 package dev.hone.reward.guideline;
 
 import dev.hone.reward.Score;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -29,5 +31,11 @@ public record Assessment(List<Ruling> rulings) {
     public String faults() {
         return broken().stream().map(each -> "- " + each.guideline().text() + " (" + each.reason() + ")")
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** The number of answers that break each guideline, for those that some answer breaks. */
+    public static Map<Guideline, Long> countBroken(List<Assessment> answers) {
+        return answers.stream().flatMap(each -> each.broken().stream())
+                .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.counting()));
     }
 }

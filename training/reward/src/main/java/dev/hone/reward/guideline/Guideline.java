@@ -1,5 +1,8 @@
 package dev.hone.reward.guideline;
 
+import dev.hone.reward.registry.RewardRules;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -11,7 +14,7 @@ import java.util.regex.Pattern;
 public record Guideline(String text, String reward) {
     /** Stands in a file for the function of a program. */
     static final String PROGRAM = "program";
-    /** It follows the guidelines of each file, so that a list of wanted words cannot win. */
+    /** It follows the guidelines of each file. A good rater then rejects a list of wanted words. */
     static final Guideline SENSE = new Guideline("Always give a finished reply that makes sense.", "");
     /** The part of {@link #SENSE} that Hone checks without a rater. */
     static final Guideline WHOLE = new Guideline("Always give a finished reply that does not repeat itself.", "");
@@ -21,4 +24,9 @@ public record Guideline(String text, String reward) {
     public boolean isHard() { return HARD.matcher(text).lookingAt(); }
 
     public boolean needsRater() { return reward.isEmpty(); }
+
+    /** Its reward; empty if the rater or a program checks it. */
+    Optional<RewardRules.Chosen> chosen() {
+        return needsRater() || reward.equals(PROGRAM) ? Optional.empty() : Optional.of(RewardRules.parse(List.of(reward)).getFirst());
+    }
 }

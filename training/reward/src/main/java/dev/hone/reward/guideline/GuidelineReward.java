@@ -1,12 +1,12 @@
 package dev.hone.reward.guideline;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.WeakHashMap;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.reward.BatchReward;
+import dev.hone.reward.BestScore;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
-import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
@@ -15,11 +15,10 @@ import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Repetition;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
-import dev.hone.reward.rule.AnswerRules;
-import dev.hone.reward.rule.LengthRules;
 import dev.hone.rollout.StopReason;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -28,7 +27,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Checks answers against {@link Guidelines}. Its score is their {@link Assessment#reward}. */
 public final class GuidelineReward implements BatchReward {
@@ -47,6 +48,8 @@ public final class GuidelineReward implements BatchReward {
     /** The number of trained answers that have broken each guideline; −1 after one has kept it. */
     private final int[] failures;
     private final AtomicBoolean tested = new AtomicBoolean();
+    /** A table asks again for the answers that were just scored. */
+    private final Map<RewardInput, Assessment> known = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
      * A file of guidelines with its rater.
@@ -76,6 +79,11 @@ public final class GuidelineReward implements BatchReward {
                     .map(text -> Judges.parse(text, Map.of(), JudgeReward.Mode.SCORE));
         }
 
+        /** The rewards that check single guidelines. */
+        public List<RewardRules.Chosen> rewards() {
+            return Guidelines.read(file).items().stream().flatMap(item -> item.chosen().stream()).toList();
+        }
+
         @Override public GuidelineReward open(Judges judges, List<AutoCloseable> owned) {
             return new GuidelineReward(this, judges, owned);
         }
@@ -100,9 +108,8 @@ public final class GuidelineReward implements BatchReward {
         for (int i = 0; i < failures.length; i++) {
             Guideline item = guidelines.items().get(i);
             if (item.needsRater()) { continue; }
-            rewards.put(i, item.reward().equals(Guideline.PROGRAM)
-                    ? NamedReward.of(NAME, ProgramGuidelines.function(item))
-                    : judges.open(RewardRules.parse(List.of(item.reward())).getFirst(), owned, Optional.empty()));
+            rewards.put(i, item.chosen().map(each -> judges.open(each, owned, Optional.empty()))
+                    .orElseGet(() -> NamedReward.of(NAME, ProgramGuidelines.function(item))));
         }
         Optional<JudgeReward> judge = settings.judge().map(each -> judges.open(each, "rater"));
         judge.ifPresent(owned::add);
@@ -151,27 +158,37 @@ public final class GuidelineReward implements BatchReward {
                             + " Use a larger rater, or end the guidelines with rewards")
                     .sendTo(notes);
         }
-        Map<Integer, List<Score>> scores = new HashMap<>();
-        rewards.forEach((place, reward) -> scores.put(place,
-                Rewards.of(reward).score(inputs).byName().getOrDefault(reward.name(), List.of())));
-        Iterator<List<Ruling>> rated = rater.map(each -> each.rule(inputs).iterator()).orElse(null);
-        Guideline last = rater.isPresent() ? Guideline.SENSE : Guideline.WHOLE;
-        List<Assessment> all = new ArrayList<>();
-        for (RewardInput input : inputs) {
-            Iterator<Ruling> ofRater = (rated != null
-                    ? rated.next()
-                    : List.of(new Ruling(last, State.KEPT, "", false))).iterator();
-            List<Ruling> rulings = new ArrayList<>();
-            for (int i = 0; i < failures.length; i++) {
-                rulings.add(scores.containsKey(i)
-                        ? ruling(i, Objects.requireNonNull(scores.get(i)).get(all.size()))
-                        : ofRater.next());
-            }
-            flaw(input).ifPresent(reason -> rulings.set(rulings.size() - 1,
-                    new Ruling(last, State.BROKEN, reason, false)));
-            all.add(new Assessment(rulings));
+        List<Assessment> all = new ArrayList<>(inputs.stream().map(known::get).toList());
+        List<Integer> open = IntStream.range(0, all.size()).filter(i -> all.get(i) == null).boxed().toList();
+        Iterator<Assessment> found = assess(open.stream().map(inputs::get).toList(), rater).iterator();
+        for (int i : open) {
+            all.set(i, found.next());
+            if (all.get(i).reward().usable()) { known.put(inputs.get(i), all.get(i)); }
         }
         return all;
+    }
+
+    /** Leaves out the guidelines that need the rater, so it sends no request to it. */
+    public List<Assessment> assessByRewards(List<RewardInput> inputs) { return assess(inputs, Optional.empty()); }
+
+    private List<Assessment> assess(List<RewardInput> inputs, Optional<GuidelineRater> asked) {
+        if (inputs.isEmpty()) { return List.of(); }
+        Map<Integer, List<Score>> scores = new HashMap<>();
+        synchronized (rewards) { // a local reward serves one caller at a time
+            rewards.forEach((place, reward) -> scores.put(place,
+                    Rewards.of(reward).score(inputs).byName().getOrDefault(reward.name(), List.of())));
+        }
+        Optional<List<List<Ruling>>> rated = asked.map(each -> each.rule(inputs));
+        Guideline last = asked.isPresent() ? Guideline.SENSE : Guideline.WHOLE;
+        return IntStream.range(0, inputs.size()).mapToObj(answer -> {
+            List<Ruling> rulings = new ArrayList<>(rated.map(all -> all.get(answer)).orElse(List.of(new Ruling(last, State.KEPT, "", false))));
+            int added = 0;
+            for (int place : rewards.keySet()) {
+                rulings.add(rated.isPresent() ? place : added++, ruling(place, Objects.requireNonNull(scores.get(place)).get(answer)));
+            }
+            flaw(inputs.get(answer)).ifPresent(reason -> rulings.set(rulings.size() - 1, new Ruling(last, State.BROKEN, reason, false)));
+            return new Assessment(rulings);
+        }).toList();
     }
 
     /** A reward that compares with a column does not apply to rows without it. */
@@ -183,16 +200,9 @@ public final class GuidelineReward implements BatchReward {
         }
         boolean kept = reward.weight() < 0
                 ? score.total() <= 0
-                : score.total() >= (isPenalty(reward.function()) ? 0 : 1);
+                : score.total() >= (reward.function() instanceof BestScore stated ? stated.best() : 1);
         return new Ruling(item, kept ? State.KEPT : State.BROKEN,
                 kept ? "" : String.format(Locale.ROOT, "its check gives %.2f", score.total()), false);
-    }
-
-    /** Whether the best score of a reward is 0. */
-    private static boolean isPenalty(RewardFunction function) {
-        return function instanceof AnswerRules.WordList words && words.present().isEmpty() && words.fact().isEmpty()
-                || function instanceof LengthRules.RepetitionPenalty
-                || function instanceof LengthRules.SoftOverlongPunishment;
     }
 
     /** A fault that needs no rater. */

@@ -1,10 +1,12 @@
 package dev.hone.reward.rule;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.reward.Answers;
+import dev.hone.reward.BestScore;
 import dev.hone.reward.InterruptibleText;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
@@ -179,7 +181,9 @@ public final class AnswerRules {
                     + " none.")
             String fact,
             @Setting(value = "true", doc = "Ignore upper and lower case.")
-            boolean ignoreCase) implements RewardFunction {
+            boolean ignoreCase) implements RewardFunction, BestScore {
+        @Override public double best() { return present.isEmpty() && fact.isEmpty() ? 0 : 1; }
+
         public WordList {
             new Checks().require(!present.isEmpty() || !forbidden.isEmpty() || !fact.isEmpty(), "present", present,
                     "some words in present or forbidden, or a column in fact")

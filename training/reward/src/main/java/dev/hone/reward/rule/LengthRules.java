@@ -5,6 +5,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.reward.BestScore;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
@@ -128,7 +129,7 @@ public final class LengthRules {
             int maxCompletionLen,
             @Setting(required = true, min = 0, doc = "Number of tokens before max_completion_len over which the penalty"
                     + " grows; 0 = no transition.")
-            int softPunishCache) implements RewardFunction {
+            int softPunishCache) implements RewardFunction, BestScore {
         public SoftOverlongPunishment {
             new Checks().require(softPunishCache <= maxCompletionLen, "soft_punish_cache", softPunishCache,
                     "at most max_completion_len (" + maxCompletionLen + ")").done();
@@ -155,7 +156,7 @@ public final class LengthRules {
                     + " approaches.")
             double maxPenalty,
             @Setting(value = "tokens", doc = "Unit of the n-grams: tokens or words (in lower case).")
-            LengthUnit unit) implements RewardFunction {
+            LengthUnit unit) implements RewardFunction, BestScore {
         public RepetitionPenalty {
             new Checks().require(unit != LengthUnit.CHARACTERS, "unit", unit, "tokens or words").done();
         }

@@ -121,4 +121,17 @@ class GuidelineRewardTest {
         assertThatThrownBy(() -> open(RULES + "- Be kind.", "")).hasMessageContainingAll("rater", "Be kind.",
                 "backticks");
     }
+
+    @Test
+    void anAnswerIsCheckedOnceAndADraftCostsNoRequest() throws IOException {
+        try (ChatMock rater = new ChatMock(_ -> verdicts("broken", "kept"))) {
+            GuidelineReward reward = open("- Be kind.\n" + RULES, rater.url());
+            List<RewardInput> answer = answers("Thanks, the lamp comes today.");
+
+            assertThat(reward.assessByRewards(answer).getFirst().keepsAll().total()).isOne();
+            assertThat(rater.asked).isEmpty();
+            assertThat(reward.assess(answer).getFirst()).isSameAs(reward.assess(answer).getFirst())
+                    .extracting(Assessment::faults).isEqualTo("- Be kind. (because 1)");
+        }
+    }
 }

@@ -74,7 +74,10 @@ public record RunFolder(Path root) {
 
     public Path verdict() { return root.resolve("verdict.json"); }
 
+    public Path guidelines() { return root.resolve("guidelines.json"); }
+
     /** The answers of the verdict's check that became worse. */
+
     public Path worseAnswers() { return root.resolve("worse-answers.json"); }
 
     /** The held-out prompts on which an export is compared with the model. */
@@ -108,7 +111,7 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), worseAnswers(), root.resolve("guidelines.json"), heldOut(),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), guidelines(), heldOut(),
                 rollouts(), warnings(), results(),
                 trainedPrompts(), rehearsedAnswers(), root.resolve(CheckpointFolder.BEST), manifest());
     }

@@ -1,21 +1,22 @@
 package dev.hone.train.loop;
 
 import module java.base;
+
 import dev.hone.config.io.Activity;
-import dev.hone.tensor.autograd.LossScale;
-import dev.hone.text.encode.Example;
+import dev.hone.objective.LossDivisors;
+import dev.hone.objective.LossInputs;
 import dev.hone.objective.MetricTotals;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
-import dev.hone.tensor.RunningMeanStd;
-import dev.hone.objective.LossInputs;
-import dev.hone.objective.LossDivisors;
-import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.UnpairedInputs;
+import dev.hone.objective.UnpairedObjective;
 import dev.hone.tensor.RandomKey;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 
@@ -30,10 +31,15 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
 
     private final LossInputBuilder<S> builder;
     private final Objective<S> objective;
+    private final boolean skipsFlatGroups;
     private RunningMeanStd history = RunningMeanStd.NONE;
     private RunningMeanStd next = RunningMeanStd.NONE;
 
-    public SequenceStep(LossInputBuilder<S> builder, Objective<S> objective) {
+    public SequenceStep(LossInputBuilder<S> builder, Objective<S> objective) { this(builder, objective, false); }
+
+    /** @param skipsFlatGroups whether a group with equal rewards is left out even if it has a KL term */
+    public SequenceStep(LossInputBuilder<S> builder, Objective<S> objective, boolean skipsFlatGroups) {
+        this.skipsFlatGroups = skipsFlatGroups || objective.ignoresZeroAdvantages();
         this.builder = builder;
         this.objective = objective;
     }
@@ -53,7 +59,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
     private Result trainParts(Batch whole, IntFunction<RandomKey> randomness) {
         List<Result> results = new ArrayList<>();
         LossDivisors totals = totals(whole);
-        Batch batch = objective.ignoresZeroAdvantages() ? whole.withoutFlatGroups() : whole;
+        Batch batch = skipsFlatGroups ? whole.withoutFlatGroups() : whole;
         batch.learn(i -> {
             try (Scope scope = Scope.open()) {
                 Tape tape = Tape.training(randomness.apply(i)).across(batch.context());

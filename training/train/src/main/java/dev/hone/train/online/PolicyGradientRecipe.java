@@ -1,6 +1,7 @@
 package dev.hone.train.online;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
@@ -62,6 +63,7 @@ import dev.hone.train.settings.BetaSettings;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.GroupSettings;
 import dev.hone.train.settings.PtxSettings;
+import dev.hone.train.settings.RewardSettings;
 
 /** Trains a policy with rewards for its completions. */
 public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
@@ -165,7 +167,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         RolloutInputBuilder inputs = new RolloutInputBuilder(model, steps.options(), reading(teacher), run.placement());
         TrainStep step = objective instanceof TrustRegionObjective searched
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
-                : new SequenceStep<>(inputs, withFittedBeta(sources, run));
+                : new SequenceStep<>(inputs, withFittedBeta(sources, run), settings.own(RewardSettings.class).guidelines().isPresent());
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
         return new Training(batches, step, evaluation(sources, policy), subject(sources, policy)).with(following)
                 .with(mask)

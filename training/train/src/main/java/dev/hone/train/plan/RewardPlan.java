@@ -50,8 +50,8 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
                 .toList();
     }
 
-    /** Whether a model or a list of guidelines gives one of the rewards. A policy can exploit the gaps of such a reward. */
-    public static boolean isLearned(List<RewardRules.Chosen> rewards) {
+    /** Whether a model or a list of guidelines gives one of the rewards. A policy can find the gaps of such a reward. */
+    public static boolean isExploitable(List<RewardRules.Chosen> rewards) {
         return rewards.stream().anyMatch(reward -> switch (reward.settings()) {
             case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _,GuidelineReward.Settings _ ->
                 true;
@@ -60,7 +60,7 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
         });
     }
 
-    public static boolean isLearned(JobSettings job) {
-        return isLearned(job.find(RewardSettings.class).map(RewardSettings::chosen).orElse(List.of()));
+    public static boolean isExploitable(JobSettings job) {
+        return isExploitable(job.find(RewardSettings.class).map(RewardSettings::chosen).orElse(List.of()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.hone.train.report;
 
+import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record GuidelineReport(List<Row> rows, List<ReportPage.Answers> worst, List<Checked> answers) {
     public static final GuidelineReport NONE = new GuidelineReport(List.of(), List.of(), List.of());
-    public static final String FILE = "guidelines.json";
+    
 
     /** A share is empty without that model, or if the guideline applies to none of its answers. */
     public record Row(String guideline, boolean hard, Optional<Share> before, Optional<Share> after) {}
@@ -46,15 +47,15 @@ public record GuidelineReport(List<Row> rows, List<ReportPage.Answers> worst, Li
     }
 
     public static GuidelineReport read(Path folder) {
-        return CheckpointJson.readIfValid(folder.resolve(FILE), GuidelineReport.class).orElse(NONE);
+        return CheckpointJson.readIfValid(new RunFolder(folder).guidelines(), GuidelineReport.class).orElse(NONE);
     }
 
     /** Without rows, it removes the file of an earlier run. */
     public void write(Path folder) {
         if (rows.isEmpty()) {
-            RunFiles.remove(folder.resolve(FILE));
+            RunFiles.remove(new RunFolder(folder).guidelines());
         } else {
-            AtomicFiles.replace(folder.resolve(FILE), CheckpointJson.bytes(this));
+            AtomicFiles.replace(new RunFolder(folder).guidelines(), CheckpointJson.bytes(this));
         }
     }
 
