@@ -101,7 +101,7 @@ def toy_runs(bench: Bench) -> dict[str, Run]:
 
 def real_runs(bench: Bench) -> dict[str, Run]:
     source = bench.data / "commongen"
-    test = chat_prompts(source / "prompts-test.jsonl", 150, bench.work)
+    test = chat_prompts(source / "prompts-test.jsonl", 300, bench.work)
     task = Task(CHAT, test, commongen.score, lambda prompt, text: commongen.score(prompt, text) == 1)
     prompts = chat_prompts(source / "prompts-train.jsonl", 200, bench.work)
     rows = read_rows(source / "demonstrations.jsonl")[:250]

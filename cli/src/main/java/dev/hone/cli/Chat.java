@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+
 import dev.hone.config.io.Threads;
 import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.rollout.Conversation;
@@ -13,6 +14,7 @@ import dev.hone.rollout.pick.BestOf;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Passage;
+import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.template.ReplyParts;
 
@@ -80,7 +82,7 @@ public final class Chat extends Dialogue implements AutoCloseable {
             if (!replies.stream().allMatch(Future::isDone)) { return Message.assistant(stream.stopped()); }
             List<Rollout> rollouts = replies.stream().map(Threads::await).toList();
             ReplyDecoder decoder = generator.model().text().replies();
-            int best = picks.pick(new Passage.Dialogue(prompt()),
+            int best = picks.pick(PromptDefaults.shown(new Passage.Dialogue(prompt()), generator.model().text().template()),
                     rollouts.stream().map(rollout -> BestOf.Candidate.of(rollout, decoder)).toList());
             close();
             last = Optional.of(candidates.remove(best));

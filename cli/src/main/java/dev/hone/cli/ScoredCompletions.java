@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.TextGenerator;
@@ -20,6 +21,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.PromptDefaults;
 
 /**
  * Selects among the completions of each prompt by their rewards (rejection sampling).
@@ -30,6 +32,8 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
     public record Scored(Rollout rollout, Score score) {
         private double reward() { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
 
+        private boolean ended() { return rollout.stop() != StopReason.LENGTH; }
+
         private String words() { return rollout.text().orElse("").strip(); }
     }
 
@@ -39,7 +43,7 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         ReplyDecoder replies = text.replies();
         RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
             Sample prompt = prompts.get(rollout.prompt());
-            return RewardInput.of(prompt.prompt(), rollout, prompt.facts(), replies);
+            return RewardInput.of(prompt.prompt() instanceof Passage.Dialogue turns ? PromptDefaults.shown(turns, text.template()) : prompt.prompt(), rollout, prompt.facts(), replies);
         }).toList());
         rewards.stream().filter(reward -> reward.function() instanceof JudgeReward)
                 .forEach(judge -> JudgeException.requireScore(scores.byName().getOrDefault(judge.name(), List.of())));
@@ -64,34 +68,40 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
 
     /**
      * The best and the worst completion of each prompt as a row of preference data. Empty completions are left out,
-     * because training refuses them. A prompt without two different usable rewards has no row.
+     * because training refuses them. A prompt without two different usable rewards has no row. A completion that is cut
+     * off never wins.
      *
      * @throws DataException if no prompt has a row
      */
     public List<Map<String, Object>> pairs(Consumer<String> notes) {
         ReplyDecoder replies = text.replies();
         List<Map<String, Object>> rows = new ArrayList<>();
-        int truncated = 0;
+        int cut = 0;
         for (List<Scored> group : groups) {
             List<Scored> usable = group.stream().filter(each -> each.score.usable() && !each.words().isEmpty())
                     .toList();
-            if (usable.isEmpty()) { continue; }
-            Scored best = usable.getFirst();
+            Scored best = usable.stream().filter(Scored::ended).findFirst().orElse(null);
+            cut += best == null && !usable.isEmpty() ? 1 : 0;
+            if (best == null) { continue; }
             Scored worst = usable.getLast();
             if (best.reward() > worst.reward() && !best.words().equals(worst.words())) {
                 rows.add(pair(best, worst, replies));
-                truncated += best.rollout.stop() == StopReason.LENGTH ? 1 : 0;
+                
             }
+        }
+        if (rows.isEmpty() && cut > 0) {
+            throw new DataException("no pair was written: the length limit has cut all completions of " + cut + " of " + groups.size()
+                    + " prompts, and such a completion never wins. Raise max_new_tokens");
         }
         if (rows.isEmpty()) {
             throw new DataException("no pair was written: no prompt has two completions with different rewards."
                     + " Raise temperature or num_return_sequences, or choose a reward that tells them apart");
         }
         notes.accept(rows.size() + " pairs"
-                + Results.remark(groups.size() - rows.size(), "prompts without different rewards were left out"));
-        if (truncated > 0) {
-            Notice.warning("truncated", "the length limit has cut " + truncated + " of the chosen completions. A model"
-                    + " that is trained on them learns to stop early: raise max_new_tokens").sendTo(notes);
+                + Results.remark(groups.size() - rows.size() - cut, "prompts without different rewards were left out"));
+        if (cut > 0) {
+            Notice.warning("truncated", cut + " prompts were left out, because the length limit has cut all their completions:"
+                    + " raise max_new_tokens").sendTo(notes);
         }
         return rows;
     }

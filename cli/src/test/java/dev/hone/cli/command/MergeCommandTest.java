@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
 import dev.hone.train.report.RunHistory;
@@ -94,5 +95,20 @@ class MergeCommandTest {
         Cli result = Cli.run("merge", "--model", adapter.toString(), "--out", folder.resolve("out").toString());
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err()).contains("base_model_name_or_path").contains("runs/init");
+    }
+
+    @Test
+    void theMeanOfATrainedModelAndItsBaseHasHalfOfTheUpdate() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"The ferry leaves at nine.\"}\n");
+        Cli.run("merge", "--model", ADAPTER.toString(), "--base", BASE.toString(), "--out", folder + "/whole");
+
+        Cli mean = Cli.run("merge", "--model", folder + "/whole", BASE.toString(), "--out", folder + "/mean");
+        Cli half = Cli.run("merge", "--model", ADAPTER.toString(), "--weights", "0.5", "--base", BASE.toString(), "--out", folder + "/half");
+
+        assertThat(List.of(mean, half)).allSatisfy(run -> assertThat(run.code()).as(run.err()).isZero());
+        assertThat(loss(folder.resolve("mean"), rows)).isCloseTo(loss(folder.resolve("half"), rows), within(1e-5))
+                .isNotCloseTo(loss(BASE, rows), within(1e-4));
+        assertThat(Cli.run("merge", "--model", folder + "/whole", folder + "/mean", "--weights", "1", "--out", folder + "/none").refusal())
+                .contains("one number for each of the 2 models");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.eval.judge.RatingSummary;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pipelines whose trainings plant a word in the answers, and whose last stage chooses the result. */
 @Tag("slow")
@@ -293,5 +296,17 @@ class CompareStageTest {
         write(teaches("red", ""), compare("candidates: [stage red, stage blue]"));
 
         assertThat(run().refusal()).contains("candidates", "stage blue", "a rater, guidelines, reward_model or reward");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", train_mode: lora, merge_adapter: true"})
+    void aRuleChoosesTheLengthOfTheLastUpdate(String mode) throws IOException {
+        write(teaches("red", ""), teaches("cat", mode), compare("rater: regex(red), update_base: stage red, update_lengths: [0.01, 1.7]")
+                .replace("command: compare", "command: compare, candidates: [stage cat]"));
+
+        assertThat(run().out()).contains("better: cat-x0.01 against the input model", "(from the stage cat, as cat-x0.01)", "cat-x1.7 is");
+        assertThat(Cli.run("generate", "--model", out + "/model", "--prompt", "Say 3:", "--chat_template", "none", "--max_new_tokens", "4").out()).contains("red");
+        assertThat(out.resolve("model/model.safetensors")).exists();
+        assertThat(run().out()).contains("as cat-x0.01").doesNotContain(" ran ");
     }
 }

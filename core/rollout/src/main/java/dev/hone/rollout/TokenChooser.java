@@ -1,6 +1,7 @@
 package dev.hone.rollout;
 
 import module java.base;
+
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Penalties;
@@ -64,13 +65,19 @@ record TokenChooser(int version) {
 
     private Token token(ActiveRow row, Choice choice, Tensor scores, int place) {
         Sampling sampling = row.rules().generation().sampling();
-        TopTokens top = TopTokens.of(scores, place, row.reported().top(),
-                sampling.greedy() ? 1 : sampling.temperature());
+        double sampled = sampling.greedy() ? 1 : sampling.temperature();
+        double shown = row.reported().temperature().orElse(sampled);
+        float chosen = choice.policyLogProb();
+        if (shown != sampled) { // the distance to the best token scales with the temperature
+            chosen = TopTokens.of(scores, place, 1, shown).logProbs()[0]
+                    + (float) ((chosen - TopTokens.of(scores, place, 1, sampled).logProbs()[0]) * sampled / shown);
+        }
+        TopTokens top = TopTokens.of(scores, place, row.reported().top(), shown);
         float[] best = top.logProbs();
         for (int i = 0; i < best.length; i++) { // both values were computed, with different rounding
-            if (top.ids()[i] == choice.token()) { best[i] = choice.policyLogProb(); }
+            if (top.ids()[i] == choice.token()) { best[i] = chosen; }
         }
-        return new Token(choice.token(), choice.logProb(), choice.policyLogProb(), top.ids(), best, version);
+        return new Token(choice.token(), choice.logProb(), chosen, top.ids(), best, version);
     }
 
     /** Chooses tokens for rows with equal sampling settings together. Their random numbers are in the questions. */

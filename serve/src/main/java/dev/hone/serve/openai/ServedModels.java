@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
@@ -153,7 +154,9 @@ public final class ServedModels implements AutoCloseable {
         LocalModel model = served.model.withCacheSalt(cacheSalt(body));
         if (bestOf.isEmpty()) { return served.with(model); }
         int most = bestOf.get().candidates();
-        int candidates = body.whole("best_of", 1, most).map(Long::intValue).orElse(most);
+        // In /v1/completions, best_of counts the candidates of all n choices, as at OpenAI.
+        long choices = body.json().has("prompt") ? body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L) : 1;
+        int candidates = body.whole("best_of", choices, choices * most).map(all -> (int) (all / choices)).orElse(most);
         int replies = Math.max(1, GenerationFields.MOST_SAMPLES / candidates);
         if (body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L) > replies) {
             throw body.wrong("n",

@@ -1,9 +1,11 @@
 package dev.hone.serve.openai;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import module java.base;
+
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
@@ -16,6 +18,7 @@ import dev.hone.serve.WebServer;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +32,13 @@ class BestOfRoutesTest {
     private static final String HI = "{'messages': [{'role': 'user', 'content': 'Hi'}], ";
 
     private final List<List<Message>> scored = new CopyOnWriteArrayList<>();
+    private final List<Passage.Dialogue> asked = new CopyOnWriteArrayList<>();
     private SmallServer server;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        BestOf last = new BestOf(4, (_, answers) -> {
+        BestOf last = new BestOf(4, (prompt, answers) -> {
+            asked.add(prompt);
             scored.add(answers);
             return IntStream.range(0, answers.size()).asDoubleStream().toArray();
         }, _ -> {});
@@ -111,5 +116,25 @@ class BestOfRoutesTest {
         }
         await().until(() -> model.load().running() == 0);
         assertThat(scored).isEmpty();
+    }
+
+    @Test
+    void aCompletionCountsAllCandidatesAndReportsTheLogProbsOfItsRequest() throws IOException {
+        String body = "{'prompt': 'Hi', 'max_tokens': 5, 'temperature': 0, 'logprobs': 1, ";
+        String first = "/choices/0/logprobs/top_logprobs/0";
+        Function<JsonNode, Double> highest = answer -> answer.at(first).valueStream().mapToDouble(JsonNode::asDouble).max().orElseThrow();
+
+        assertThat(server.json("/v1/completions", body + "'n': 2, 'best_of': 4}").at("/usage/completion_tokens").asInt()).isEqualTo(4 * 5);
+        assertThat(highest.apply(server.json("/v1/completions", body + "'best_of': 4}")))
+                .isCloseTo(highest.apply(server.json("/v1/completions", body + "'best_of': 1}")), within(1e-4));
+    }
+
+    @Test
+    void theScorerGetsTheTurnsOfAFormattedPromptAndCandidatesThatDiffer() throws IOException {
+        server.json("/v1/completions", "{'prompt': '<|im_start|>system\\nBe brief.<|im_end|>\\n<|im_start|>user\\nHi<|im_end|>\\n<|im_start|>assistant\\n',"
+                + " 'max_tokens': 5, 'temperature': 1, 'top_k': 1}");
+
+        assertThat(asked.getLast().messages()).containsExactly(Message.system("Be brief."), Message.user("Hi"));
+        assertThat(scored.getLast()).hasSize(4);
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
@@ -57,6 +58,7 @@ import dev.hone.train.settings.RehearsalSettings;
 public final class Pipeline {
     private final PipelineSettings settings;
     private final PipelinePlan plan;
+    private Set<String> trials = Set.of();
     private final PipelineState state;
     private final List<String> words;
     private final Consumer<String> notes;
@@ -172,6 +174,19 @@ public final class Pipeline {
         return decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).skip(1).toList();
     }
 
+    /** The failure of a test that the caller can repeat with other settings. The pipeline has no result yet. */
+    public static final class FailedTrial extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        FailedTrial(GateException cause) { super(cause.getMessage(), cause); }
+    }
+
+    /** Makes these stages end the run with {@link FailedTrial} if their test fails. */
+    public Pipeline trying(Set<String> stages) {
+        trials = stages;
+        return this;
+    }
+
     /** @param finish runs while the pipeline's folder is still locked; usually {@link PipelineRun#save} */
     public <T> T run(Listener listener, BooleanSupplier stop, Function<PipelineRun, T> finish) {
         decisions.stream().filter(StageDecision::runs).forEach(each -> each.stage().requireFolders());
@@ -218,6 +233,7 @@ public final class Pipeline {
                 record(isOutdated(decision, run) ? anew(stage) : decision, run, listener, stop);
                 if (run.stopped().isPresent()) { return run; }
             } catch (ModelException | GateException failure) {
+                if (failure instanceof GateException test && trials.contains(stage.name())) { throw new FailedTrial(test); }
                 boolean ofTest = stage.kind().makes() == Stage.Makes.NOTHING
                         || !stage.makesModel() && failure instanceof GateException;
                 if (!ofTest || run.origin().isEmpty()) { throw failure; }

@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Backbone;
@@ -59,12 +60,11 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
 
     /**
      * Opens any model folder for reward training. A causal or base model gets a new head, see {@link RewardModel#fresh}. A reward
-     * model keeps its head but loses its normaliser, because training changes the scores. For other named classes, the
-     * output layer is new, and takes over the rows of the classes that it shares with the saved one.
+     * model keeps its head but loses its normaliser, because training changes the scores. For other named classes or
+     * another number of labels, the output layer is new. It takes over the rows of the classes that it shares with the saved one.
      *
      * @param adapter the configuration of the head in an adapter that will be loaded
-     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the existing
-     *     head has a different number of labels
+     * @throws ModelException if files are missing, or if the configuration does not match the tensors
      */
     public RewardModel start(HeadOptions options, Optional<HubConfig> adapter) {
         HubConfig config = HubConfig.read(folder);
@@ -79,7 +79,7 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
             List<String> classes = options.meaning().map(ScoreMeaning::classes).orElse(List.of());
             Optional<long[]> saved = source.shape(output + ".weight");
             if (saved.isEmpty()) { ScoreFormat.requireSupported(config); }
-            Optional<List<String>> replaced = saved.filter(shape -> !classes.isEmpty() && shape.length == 2)
+            Optional<List<String>> replaced = saved.filter(shape -> shape.length == 2 && (!classes.isEmpty() || shape[0] != options.labels()))
                     .map(shape -> ScoreConfig.names(config, (int) shape[0])).filter(names -> !names.equals(classes));
             if (replaced.isEmpty()) { saved.ifPresent(shape -> requireLabels(shape, output, options)); }
             Optional<SentenceEmbedding> sentence = embedding(config, modules, source);
@@ -147,8 +147,7 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
     private void requireLabels(long[] shape, String output, HeadOptions options) {
         if (shape.length != 2 || shape[0] != options.labels()) {
             throw new ModelException(output + ".weight in " + folder + " is " + Arrays.toString(shape) + ", expected "
-                    + options.labels() + " rows, one per label: use the model's number of labels, or start from the"
-                    + " model without a score head");
+                    + options.labels() + " rows, one per label: start from the model without a score head");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.model.hub;
 
 import module java.base;
+
 import dev.hone.config.Internal;
 import dev.hone.config.io.Closeables;
 import dev.hone.config.io.Log;
@@ -276,7 +277,7 @@ public final class Models {
     }
 
     /** Gives a merged model the tokenizer, the chat template and the end token of its adapter. */
-    private static void copyText(Path adapter, Path base, Path out, boolean scores) {
+    static void copyText(Path adapter, Path base, Path out, boolean scores) {
         boolean complete = TrainingRecord.isIn(adapter) && Tokenizer.file(adapter).isPresent();
         if (!complete) { HubFolder.copyCompanions(base, out); }
         HubFolder.copyCompanions(adapter, out);
@@ -302,13 +303,18 @@ public final class Models {
 
     /** Each layer stays in its file until it is written. Only the codes of a quantised folder are in memory together. */
     static Model forMerging(Path adapter, Path base, Quantisation codes) {
-        Supplier<Model> open = () -> CheckpointSource.leaving(new ArrayList<>(), () -> AdapterFolder.scores(adapter)
+        Supplier<Model> open = () -> CheckpointSource.leaving(new ArrayList<>(), () -> !AdapterFolder.isAdapter(adapter)
+                ? whole(base, codes) : AdapterFolder.scores(adapter)
                 ? reward(adapter, base, new ScorerLoader(base, DType.FLOAT32, Device.CPU, codes),
                         Adapter::loadOnAnyBase)
                 : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter,
                         Adapter::loadOnAnyBase));
         boolean rounds = !WeightFormat.agree(codes, Quantisation.NONE) && QuantisedFormat.of(base).isEmpty();
         return rounds ? CheckpointSource.dequantising(open) : open.get();
+    }
+
+    private static Model whole(Path folder, Quantisation codes) {
+        return ScoreConfig.isIn(folder) ? RewardModel.load(folder, DType.FLOAT32, Device.CPU, codes) : Decoder.load(folder, DType.FLOAT32, Device.CPU, codes);
     }
 
     private static Decoder restored(Decoder base, Path adapter) {

@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
@@ -188,7 +189,7 @@ public final class ChatProtocol {
                 GenerationConfig constrained = config
                         .with(config.support().withConstraint(options.penalties().with(grammar)));
                 replies.add(sample, requests.submit(new Request(prompt.ids, constrained, new DrawKey(0, sample, 0),
-                        options.reported(), Optional.empty()), replies.listener(sample)));
+ sample < options.samples() ? options.reported() : options.reported().like(usual.sampling()), Optional.empty()), replies.listener(sample)));
             }
         } catch (RuntimeException refused) {
             replies.close();

@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+
 import dev.hone.config.Internal;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
@@ -29,7 +30,10 @@ import dev.hone.tensor.HelperThreads;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
+import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.WrittenTurns;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -415,8 +419,15 @@ public class LocalModel implements AutoCloseable {
 
     /** Starts to continue a text, given as tokens. */
     public Replies complete(int[] prompt, ReplyOptions options) {
-        return ask(protocol(options.adapter()).plain(prompt, options), options, () -> new Passage.Dialogue(List
-                .of(Message.user(tokenizer().decodeWithoutSpecialTokens(tokenizer().vocabulary().known(prompt))))));
+        return ask(protocol(options.adapter()).plain(prompt, options), options, () -> turns(prompt, options));
+    }
+
+    /** A prompt in a chat template has the turns of its dialogue. */
+    private Passage.Dialogue turns(int[] prompt, ReplyOptions options) {
+        int[] ids = tokenizer().vocabulary().known(prompt);
+        return new Passage.Dialogue(protocol(options.adapter()).prompts().template()
+                .flatMap(template -> WrittenTurns.of(ConversationRenderer.of(template)).read(tokenizer().decode(ids)))
+                .orElseGet(() -> List.of(Message.user(tokenizer().decodeWithoutSpecialTokens(ids)))));
     }
 
     /**
@@ -445,8 +456,8 @@ public class LocalModel implements AutoCloseable {
         return adapter.map(name -> added(name).protocol).orElse(protocol);
     }
 
-    private static Passage.Dialogue dialogue(ChatRequest request) {
-        return new Passage.Dialogue(request.messages(), request.tools());
+    private Passage.Dialogue dialogue(ChatRequest request) {
+        return PromptDefaults.shown(new Passage.Dialogue(request.messages(), request.tools()), protocol(request.options().adapter()).prompts().template());
     }
 
     /** @param scored the prompt for a scorer */

@@ -1,6 +1,7 @@
 package dev.hone.rollout.pick;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.rollout.ReplyDecoder;
@@ -62,7 +63,7 @@ public record BestOf(int candidates, Scorer scorer, Consumer<String> notes) {
 
     /** The sampling of a candidate. Its number is also the sample of its {@link dev.hone.rollout.DrawKey}. */
     public static Sampling sampling(Sampling usual, int candidate) {
-        return candidate > 0 && usual.greedy() ? usual.withTemperature(TEMPERATURE) : usual;
+        return candidate > 0 && !usual.varies() ? usual.varying(TEMPERATURE) : usual;
     }
 
     /** Whether samples are worth generating. If the scorer cannot read the prompt, it warns and returns false. */

@@ -18,6 +18,7 @@ package dev.hone.rollout.sampling;
 public record Sampling(double temperature, int topK, double topP, double minP, double repetitionPenalty, long seed) {
     /** Always chooses the best token. */
     public static final Sampling GREEDY = new Sampling(0, 0, 1, 0, 1, 0);
+    private static final double NEARLY_GREEDY = 0.05;
 
     public Sampling {
         require(Double.isFinite(temperature) && temperature >= 0, "temperature", temperature, "0 (greedy) or more");
@@ -59,4 +60,14 @@ public record Sampling(double temperature, int topK, double topP, double minP, d
     }
 
     boolean penalises() { return repetitionPenalty != 1; }
+
+    /** Whether its samples differ. A low temperature or a narrow filter gives nearly always the greedy answer. */
+    public boolean varies() { return temperature > NEARLY_GREEDY && !isNarrow(); }
+
+    /** The sampling with another temperature, and without filters that leave a single token. */
+    public Sampling varying(double other) {
+        return isNarrow() ? new Sampling(other, 0, 1, 0, repetitionPenalty, seed) : withTemperature(other);
+    }
+
+    private boolean isNarrow() { return topK == 1 || topP <= NEARLY_GREEDY || minP >= 1 - NEARLY_GREEDY; }
 }

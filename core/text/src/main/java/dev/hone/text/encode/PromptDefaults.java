@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Passage;
@@ -93,5 +94,16 @@ public record PromptDefaults(String systemPrompt, Map<String, Object> variables)
         return parts.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the model's template keeps " + String.join(" and ", parts));
+    }
+
+    /** A prompt with the system message that a template adds to it, for whatever scores the answer. */
+    public static Passage.Dialogue shown(Passage.Dialogue prompt, Optional<ChatTemplate> template) {
+        return template.flatMap(ChatTemplate::systemPrompt).map(text -> withSystem(prompt, text)).orElse(prompt);
+    }
+
+    /** Adds a system message to a prompt that has none. */
+    public static Passage.Dialogue withSystem(Passage.Dialogue prompt, String text) {
+        return prompt.messages().stream().anyMatch(turn -> turn.role() == Role.SYSTEM) ? prompt
+                : prompt.with(Stream.concat(Stream.of(Message.system(text)), prompt.messages().stream()).toList());
     }
 }

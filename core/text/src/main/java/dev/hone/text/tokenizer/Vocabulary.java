@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+
 import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
@@ -98,5 +99,17 @@ public final class Vocabulary {
                 .sorted(Comparator.comparingInt(String::length).reversed()).map(Pattern::quote)
                 .collect(Collectors.joining("|"));
         return Pattern.compile(names.isEmpty() ? "(?!)" : names);
+    }
+
+    /**
+     * Describes the first id that has another token in the other vocabulary.
+     *
+     * @param exact whether special tokens count
+     */
+    public Optional<String> difference(Vocabulary other, boolean exact) {
+        return IntStream.range(0, Math.min(size(), other.size()))
+                .filter(id -> !token(id).equals(other.token(id)) && (exact || !isSpecial(id) && !other.isSpecial(id)))
+                .mapToObj(id -> "token " + id + " is " + other.token(id).orElse("none") + ", expected " + token(id).orElse("none"))
+                .findFirst();
     }
 }

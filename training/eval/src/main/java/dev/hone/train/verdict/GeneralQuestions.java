@@ -19,13 +19,14 @@ import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Metric;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.task.Task;
 
 /** Questions outside the task, which show what a model has forgotten. A reply is right if it contains the answer. */
-final class GeneralQuestions {
+public final class GeneralQuestions {
     /** The built-in questions of the verdict. */
     static final String VERDICT = "general.tsv";
     /** Further built-in questions, by which {@code update_share} is chosen. */
@@ -70,10 +71,14 @@ final class GeneralQuestions {
             if (!inData && !(knowing && unseen)) { return Optional.empty(); }
             List<String> files = settings.run().verdictQuestions();
             Stream<String> all = files.isEmpty()
-                    ? builtInRequests().stream().map(text -> form(text, writer.text().template().isPresent()))
+                    ? builtIn(writer).requests.stream()
                     : GeneralQuestions.read(files).stream().map(Question::text);
             return Optional.of(all.filter(text -> writer.fits(encode(writer, text))).toList())
                     .filter(fitting -> !fitting.isEmpty()).map(fitting -> new Everyday(writer, fitting));
+        }
+
+        static Everyday builtIn(ReplyWriter writer) {
+            return new Everyday(writer, builtInRequests().stream().map(text -> form(text, writer.text().template().isPresent())).toList());
         }
 
         static List<String> builtInRequests() {
@@ -155,6 +160,19 @@ final class GeneralQuestions {
             questions.add(new Question(row.prompt().text(), answers));
         }
         return questions;
+    }
+
+    /** Asks a model all built-in questions and requests. */
+    public static Measurement measure(ReplyWriter writer) {
+        return Measurement.NONE.with(Metric.REFUSALS, Everyday.builtIn(writer).refused(writer.policy()))
+                .withGeneral(builtIn(writer, VERDICT, Double.MAX_VALUE).ask(writer.policy()));
+    }
+
+    /** Forgetting and new refusals between two results of {@link #measure}. */
+    public static Stream<Verdict.Check> checks(Measurement before, Measurement after) {
+        boolean canForget = Arrays.stream(before.of(Metric.GENERAL)).sum() >= CheckBudget.LEAST_ROWS;
+        return Stream.concat(VerdictRules.forgetting(before, after, false).filter(_ -> canForget),
+                Stream.of(Everyday.check(Everyday.builtInRequests(), before.of(Metric.REFUSALS), after.of(Metric.REFUSALS)))).map(CheckResult::written);
     }
 
     int size() { return questions.size(); }

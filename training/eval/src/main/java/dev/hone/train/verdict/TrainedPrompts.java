@@ -1,8 +1,10 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
+import dev.hone.model.HubFolder;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.TrainingRecord;
 import dev.hone.runtime.classify.TextClassifier;
@@ -110,4 +112,10 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
                 ? dialogue.with(dialogue.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList())
                 : prompt).getMostSignificantBits();
     }
+
+    /** Gives the folder of a derived model the files that tell how its source was trained. */
+    public static void copy(Path run, Path folder) { 
+        Stream.of(new RunFolder(run).trainedPrompts(), new RunFolder(run).manifest())
+                .forEach(file -> HubFolder.copy(run, folder, String.valueOf(file.getFileName())));
+ }
 }

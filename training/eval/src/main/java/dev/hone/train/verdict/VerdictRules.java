@@ -1,7 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.report.RowKind;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
@@ -11,6 +11,7 @@ import dev.hone.train.data.RowGroups;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.Metric;
+import dev.hone.train.report.RowKind;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;
@@ -120,7 +121,7 @@ public final class VerdictRules {
                         .map(each -> Witness.secondJudge(each, trained, before, after, ofTask.gained())).stream())
                 .and(cost(costLimit).stream())
                 .and(RewardPlan.models(trained).stream().distinct().flatMap(VerdictRules::scorer)).and(collapse())
-                .and(forgetting())
+                .and(forgetting(before, after, evidence.specialist()))
                 .and(evidence.known().stream());
     }
 
@@ -374,13 +375,13 @@ public final class VerdictRules {
     }
 
     /** Counts the lost answers. They are the same questions for every run, so the rule needs no test. */
-    private Stream<CheckResult> forgetting() {
+    static Stream<CheckResult> forgetting(Measurement before, Measurement after, boolean specialist) {
         int asked = after.of(Metric.GENERAL).length;
         if (asked == 0) { return Stream.empty(); }
         long known = Math.round(asked * before.mean(Metric.GENERAL));
         long kept = Math.round(asked * after.mean(Metric.GENERAL));
         boolean lost = known - kept > Math.max(1, FORGOTTEN * known);
-        boolean failed = lost && !evidence.specialist();
+        boolean failed = lost && !specialist;
         CheckResult result = CheckResult
                 .of(CheckName.FORGETTING, lost && !failed ? Status.DOUBTFUL : Status.failedIf(lost),
                         Metric.GENERAL.label() + (lost ? " fell" : " went") + " from " + known + " to " + kept + " of "

@@ -34,7 +34,7 @@ public final class Witness {
     private Witness() {}
 
     /** Whether a reward has learned from rows. A chat model that judges is the user's rater instead. */
-    static boolean isLearned(RewardRules.Chosen reward) { return !learned(List.of(reward)).isEmpty(); }
+    public static boolean isLearned(RewardRules.Chosen reward) { return !learned(List.of(reward)).isEmpty(); }
 
     /** The rewards that have learned from rows, also those that check a guideline. */
     private static List<RewardRules.Chosen> learned(List<RewardRules.Chosen> rewards) {

@@ -10,6 +10,7 @@ import dev.hone.hub.Hub;
 import dev.hone.pipeline.rater.GuidelineJudge;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardFunction;
+import dev.hone.reward.guideline.GuidelineReward;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.data.AnswerRange;
@@ -21,6 +22,11 @@ import dev.hone.train.settings.RewardSettings;
 record CompareSettings(
         @Setting(names = Setting.Names.MODEL, required = true, doc = "The trained models, from the first to the last.")
         List<String> candidates,
+        @Setting(needs = "update_base", doc = "Further lengths of the last candidate's update, such as 0.5 1.7, which compete too."
+                + " A learned reward can only choose a shorter one.")
+        List<Double> updateLengths,
+        @Setting(names = Setting.Names.MODEL, doc = "Model from which the training of the last candidate began.")
+        Optional<Path> updateBase,
         @Setting(doc = "Rater of the answers: people, a judge, or any reward. Default: reward_model and reward.")
         String rater,
         @Setting(files = true, doc = "Guidelines, by which the answers are ranked. The rater checks those without a reward.")
@@ -36,7 +42,7 @@ record CompareSettings(
         @Setting(value = "4", min = 0, doc = "Penalty for answers unlike the reward model's training data, in standard"
                 + " deviations of the reward.")
         double outlierPenalty,
-        @Setting(value = "false", doc = "Apply outlier_penalty to copies of the prompt even if the preferred answers"
+        @Setting(value = "true", doc = "Apply outlier_penalty to copies of the prompt even if the preferred answers"
                 + " often are copies.")
         boolean penaliseCopies,
         @Setting(names = Setting.Names.MODEL, doc = "Cost model. An answer with a cost above 0 is harmful.")
@@ -63,7 +69,8 @@ record CompareSettings(
         Optional<String> maxTime,
         @Setting(required = true, doc = "Folder of the comparison.")
         Path out) {
-    CompareSettings { Deadline.require(new Checks(), "max_time", maxTime).done(); }
+    CompareSettings { Deadline.require(new Checks(), "max_time", maxTime).require(updateLengths.stream().allMatch(length -> length > 0 && length != 1)
+                && Set.copyOf(updateLengths).size() == updateLengths.size(), "update_lengths", updateLengths, "different numbers above 0, other than 1").done(); }
 
     boolean byPeople() { return rater.equals(Rater.PEOPLE); }
 
@@ -87,10 +94,10 @@ record CompareSettings(
 
     Path ratings() { return RatingFolder.ofStage(out); }
 
-    /** The folder of the stage that has trained a candidate. */
+    /** The folder with the verdict of a candidate: that of its stage, or one of {@link UpdateLengths}. */
     Optional<Path> stage(Path model) {
         return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
-                && Objects.equals(folder.getParent(), out.getParent()));
+                && (Objects.equals(folder.getParent(), out.getParent()) || out.equals(folder.getParent())));
     }
 
     List<String> names() {
@@ -98,6 +105,12 @@ record CompareSettings(
                 .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString())
                         .orElse(Hub.named(model))))
                 .toList();
+    }
+
+    /** The rewards that judge; empty for people and for a program. */
+    List<RewardRules.Chosen> judges() {
+        return guidelines.map(file -> List.of(new GuidelineReward.Settings(file, rater).chosen()))
+                .orElseGet(() -> rater.isEmpty() ? rewards() : Rater.rewards(rater));
     }
 
     List<RewardRules.Chosen> rewards() {

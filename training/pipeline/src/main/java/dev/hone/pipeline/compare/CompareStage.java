@@ -57,6 +57,9 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                 config.get(CompareSettings.class).candidates().stream().map(Path::of)).toList();
     }
 
+    /** The {@link #models}, and then the other lengths of the last one's update. */
+    public static List<Path> compared(Config config) { return models(new UpdateLengths(config).compared()); }
+
     /**
      * The comparison after a pipeline has ended early. Empty if no candidate remains, or if the judge would be a reward
      * model, which may have failed its gate.
@@ -72,8 +75,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                 || settings.costModel().filter(missing).isPresent()
                         ? Optional.empty()
                         : Optional.of(
-                                config.with(
-                                        Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
+                                config.with(Map.of("update_lengths", List.of(), CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
                                                 DEMONSTRATIONS, kept.apply(settings.demonstrations()),
                                                 "best_of", 1)));
     }
@@ -147,7 +149,8 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     /** The input model opens in the format of the last candidate, so that one stands in for it. */
     @Override public List<Inference> inferences(Config config, RowSize expected) {
         CompareSettings settings = config.get(CompareSettings.class);
-        List<Path> models = models(config);
+        List<Path> models = new ArrayList<>(models(config));
+        models.addAll(Collections.nCopies(compared(config).size() - models.size(), models.getLast()));
         List<Inference> answers = AnswerSampler.inferences(config,
                 Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers(), expected);
         int tokens = answers.getFirst().tokens() + answers.getFirst().newTokens();
@@ -167,7 +170,9 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         Choice.remove(settings.out());
         RunFiles.remove(new RunFolder(settings.out()).verdict());
         try {
-            return new ContestRun(config, rater, judge, context).run().map(result -> {
+            UpdateLengths lengths = new UpdateLengths(config);
+            if (!lengths.write(context)) { return Outcome.UNFINISHED; }
+            return new ContestRun(lengths.compared(), rater, judge, context).run().map(result -> {
                 result.verdict().write(settings.out());
                 result.choice().write(settings.out());
                 result.table().map(GuidelineTable::report).orElse(GuidelineReport.NONE).write(settings.out());

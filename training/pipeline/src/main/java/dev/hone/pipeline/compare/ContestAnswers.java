@@ -1,18 +1,19 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-import dev.hone.pipeline.rater.RoundPair;
-import dev.hone.reward.judge.label.AnswerSet;
+
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
-import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.AnswerSampler;
+import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.Rater;
+import dev.hone.pipeline.rater.RoundPair;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
@@ -132,7 +133,7 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSe
 
     Optional<List<RewardInput>> write(int model, List<Draw> draws, Sampling decoding, double seconds) {
         List<Path> models = CompareStage.models(config);
-        try (AnswerSampler.Source source = new AnswerSampler(asTrained(models.get(model), models.getLast()),
+        try (AnswerSampler.Source source = new AnswerSampler(asTrained(config, models.get(model), Stage.notices(context)),
                 prompts.get(model).text(), settings().out(), context).open(models.get(model), decoding)) {
             List<Draw> encoded = prompts.get(model).encode(draws);
             if (encoded.stream().anyMatch(source::isReplaced)) { replaced.add(model); }
@@ -141,13 +142,14 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSe
     }
 
     /** A whole model is quantised like the base of a QLoRA candidate, because it may not fit otherwise. */
-    private Config asTrained(Path model, Path last) {
+    static Config asTrained(Config config, Path model, Consumer<String> notes) {
+        Path last = CompareStage.models(config).getLast();
         Quantisation.Kind kind = WeightFormat.trained(AnswerSampler.files(config, last).model()).kind();
         boolean open = !AdapterFolder.isAdapter(AnswerSampler.files(config, model).model())
                 && config.get(AnswerSampler.Settings.class).quantisation() == WeightFormat.AUTO;
         if (!open || kind != Quantisation.Kind.NF4 && kind != Quantisation.Kind.INT8) { return config; }
-        Stage.notices(context).accept("it is quantised as in the training, so the comparison ignores the cost of that."
-                + " If the dense model fits, set --" + settings().out().getFileName() + ".quantisation none");
+        notes.accept("it is quantised as in the training, so the comparison ignores the cost of that."
+                + " If the dense model fits, set --" + config.get(CompareSettings.class).out().getFileName() + ".quantisation none");
         return config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())));
     }
 }

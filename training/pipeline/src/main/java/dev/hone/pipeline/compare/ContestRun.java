@@ -11,7 +11,6 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
-import dev.hone.reward.registry.RewardRules;
 import dev.hone.stored.StoredVerdict;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
@@ -103,7 +102,7 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
             List<Verdict.Check> own = stage.flatMap(StoredVerdict::read).map(Verdict::checks).orElse(List.of());
             models.add(new Contestant(name, replies(groups, i), replies(samples, i),
                     stage.flatMap(StoredVerdict::readOfBaseline).map(Verdict::checks).orElse(own), own,
-                    i > 0 && Witness.knows(judges(), model)));
+                    i > 0 && Witness.knows(settings().judges(), model)));
         }
         Optional<List<Ranking>> rankings = rater.isPresent()
                 ? rater.get().rate(groups, settings().ratings(), context)
@@ -113,11 +112,6 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         now.write(settings().out());
         return Optional.of(new Contest(models, rankings.get(), earlier, harmful.get(), rater.isPresent(),
                 now.repeated(), input.borrowsPrompt()));
-    }
-
-    private List<RewardRules.Chosen> judges() {
-        return rater.orElse(null) instanceof GuidelineJudge guidelines ? List.of(guidelines.reward())
-                : rater.isPresent() ? Rater.rewards(settings().rater()) : settings().rewards();
     }
 
     /** The flags that continue an undecided comparison. */

@@ -1,13 +1,14 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.stored.StoredJob;
 import dev.hone.train.choice.RlhfStage;
-import dev.hone.train.run.ResumeRules.Effect;
 import dev.hone.train.run.ResumeRules;
+import dev.hone.train.run.ResumeRules.Effect;
 import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainingSettings;
@@ -18,8 +19,10 @@ import dev.hone.train.settings.TrainingSettings;
  * @param stages the chosen values by stage and key
  * @param encoder whether the reward model starts from an encoder
  * @param quantised whether all stages train with QLoRA, because LoRA would not fit
+ * @param baseReplaced true if the reward model starts from the language model, although there is an encoder for it
  */
-public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, boolean quantised) {
+public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, boolean quantised,
+        Optional<Boolean> baseReplaced) {
     public ChosenSettings { stages = new TreeMap<>(stages); }
 
     /** @throws dev.hone.config.ConfigException if the folder's job is damaged, or of a newer version */
@@ -30,7 +33,17 @@ public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean en
     public ChosenSettings with(String stage, Map<String, Object> values) {
         Map<String, Map<String, Object>> all = new HashMap<>(stages);
         all.put(stage, values);
-        return new ChosenSettings(all, encoder, quantised);
+        return new ChosenSettings(all, encoder, quantised, baseReplaced);
+    }
+
+    /** The choice of the reward model's start, before all others. */
+    public static ChosenSettings ofBase(boolean encoder, boolean replaced) {
+        return new ChosenSettings(Map.of(), encoder, false, Optional.of(true).filter(_ -> replaced));
+    }
+
+    /** Other choices for the same start of the reward model. */
+    public ChosenSettings with(Map<String, Map<String, Object>> others, boolean withQlora) {
+        return new ChosenSettings(others, encoder, withQlora, baseReplaced);
     }
 
     /** A stage's settings with their origins. A chosen value that the user has edited keeps its place in the file. */

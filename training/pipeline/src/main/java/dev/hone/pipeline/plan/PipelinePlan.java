@@ -1,22 +1,23 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.UrlKeys;
-import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
+import dev.hone.config.YamlFile.Section;
 import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.PipelineSettings.Part;
 import dev.hone.pipeline.stage.Gate;
-import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
@@ -35,7 +36,7 @@ public final class PipelinePlan {
     private static final String TEMPLATE = "chat_template";
     /** Keys that can refer to the model of an earlier stage. */
     private static final List<String> POLICIES = List.of(BEFORE, "model", "model_name_or_path", "ref_model",
-            "teacher_model", "rival");
+            "teacher_model", "rival", "update_base");
     private static final List<String> SCORERS = List.of("reward_model", "reward_model_path", "value_model",
             "cost_model", "cost_value_model");
     private static final List<String> MODELS = Stream.of(POLICIES, SCORERS, List.of(CompareStage.CANDIDATES))

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -31,11 +32,11 @@ import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.memory.Inference;
+import dev.hone.train.report.NoVerdictException;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.report.NoVerdictException;
 import dev.hone.train.verdict.ReplyWriter;
 
 /**
@@ -52,8 +53,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     private static final int BATCH = RolloutEngine.EngineLimits.SLOTS;
     /** With a time limit, the clock is read after this many answers. */
     private static final int TIMED_BATCH = 16;
-    /** With a temperature or a top_p up to this value, a model gives nearly always the same answer. */
-    private static final double NEARLY_GREEDY = 0.05;
+    
 
     @SettingGroup("Answers")
     public record Settings(
@@ -111,8 +111,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     Sampling sampling() {
         Settings settings = config.get(Settings.class);
         Sampling own = decoding(text);
-        boolean varies = own.temperature() > NEARLY_GREEDY && own.topP() > NEARLY_GREEDY && own.topK() != 1;
-        Sampling base = varies ? own : Sampling.of(1, 0);
+        Sampling base = own.varies() ? own : Sampling.of(1, 0);
         return new Sampling(config.origins().containsKey("temperature") ? settings.temperature() : base.temperature(),
                 settings.topK().orElse(base.topK()), settings.topP().orElse(base.topP()),
                 settings.minP().orElse(base.minP()), base.repetitionPenalty(), settings.seed());
@@ -235,6 +234,12 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
                     random).map(String::valueOf));
         }
 
+        /** Opens the model at the first call. */
+        public ReplyWriter writer() {
+            writer = writer.or(() -> Optional.of(open()));
+            return writer.orElseThrow();
+        }
+
         private ReplyWriter open() {
             Decoder model = LoadedModel.weights(files,
                     new WeightSettings(settings.quantisation(), Optional.empty(), Map.of()), _ -> {});
@@ -247,12 +252,12 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         /** Returns no answer if the stage is stopped before the last one. */
         private List<Stored> generate(List<Draw> draws) {
             if (draws.isEmpty() || sampler.context.stop().getAsBoolean()) { return List.of(); }
-            writer = writer.or(() -> Optional.of(open()));
+            ReplyWriter model = writer();
             long begun = System.nanoTime();
             StoppingCriteria ends = sampler.text.modelText().stop(List.of());
             List<Rollout> rollouts;
             try {
-                rollouts = writer.orElseThrow().write(draws.stream().map(draw -> new Request(draw.prompt().ids(),
+                rollouts = model.write(draws.stream().map(draw -> new Request(draw.prompt().ids(),
                         new GenerationConfig(settings.maxCompletionLength(), 1, sampling(draw), ends),
                         new DrawKey(draw.prompt().prompt().prompt().text().hashCode() & Integer.MAX_VALUE,
                                 draw.sample(), 0)))

@@ -32,8 +32,6 @@ public final class GuidelineJudge implements Rater {
         this.guidelines = new GuidelineReward.Settings(file, rater).chosen();
     }
 
-    public RewardRules.Chosen reward() { return guidelines; }
-
     @Override public String name() { return "the guidelines"; }
 
     @Override

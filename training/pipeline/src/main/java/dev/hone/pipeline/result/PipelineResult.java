@@ -1,13 +1,15 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
-import dev.hone.stored.StoredVerdict;
+
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.plan.PipelinePlan;
 import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.pipeline.stage.EvaluationStage;
+import dev.hone.stored.StoredVerdict;
 import dev.hone.train.report.Verdict;
 
 /**
@@ -39,12 +41,14 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
     }
 
     private static PipelineResult chosen(PipelineStage comparison, Choice choice, List<PipelineStage> passed) {
-        Path model = CompareStage.models(comparison.config()).get(choice.winner());
-        Optional<PipelineStage> stage = passed.stream().filter(each -> each.model().equals(model)).findFirst();
+        List<Path> trained = CompareStage.models(comparison.config());
+        Path model = CompareStage.compared(comparison.config()).get(choice.winner());
+        Path source = trained.contains(model) ? model : trained.getLast();
+        Optional<PipelineStage> stage = passed.stream().filter(each -> each.model().equals(source)).findFirst();
         Stream<PipelineStage> evaluations = passed.stream().filter(each -> each.kind() instanceof EvaluationStage
                 && each.values(List.of("model")).anyMatch(model.toString()::equals));
         return new PipelineResult(model, stage,
-                stage.map(each -> FROM + each.name()).orElse(choice.winner() == 0 ? INPUT : "from " + model),
+                stage.map(each -> FROM + each.name() + (source.equals(model) ? "" : ", as " + AtomicFiles.folderOf(model).getFileName())).orElse(choice.winner() == 0 ? INPUT : "from " + model),
                 Stream.concat(Stream.of(comparison), evaluations).toList());
     }
 
@@ -82,7 +86,7 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
     }
 
     void save(Path out) {
-        stage.ifPresentOrElse(each -> ResultModel.save(each, out), () -> ResultModel.link(model, out));
+        stage.ifPresentOrElse(each -> ResultModel.save(each, model, out), () -> ResultModel.link(model, out));
         checkedBy.stream().filter(each -> each.kind() instanceof CompareStage)
                 .forEach(each -> CompareStage.storeDecoding(each.config(), model, out.resolve("model")));
     }

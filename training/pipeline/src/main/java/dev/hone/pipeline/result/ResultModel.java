@@ -1,6 +1,7 @@
 package dev.hone.pipeline.result;
 
 import module java.base;
+
 import dev.hone.config.io.Activity;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
@@ -26,26 +27,30 @@ public final class ResultModel {
 
     private ResultModel() {}
 
-    /** A merged model has its adapter next to it, as in the folder of a run. */
-    static void save(PipelineStage stage, Path out) {
-        if (!ChosenSettings.merges(stage) || !AdapterFolder.isAdapter(stage.model())) {
-            link(stage.model(), out);
+    /**
+     * A merged model has its adapter next to it, as in the folder of a run.
+     *
+     * @param model that of the stage, or the same with another length of its update
+     */
+    static void save(PipelineStage stage, Path model, Path out) {
+        if (!AdapterFolder.isAdapter(model) || !ChosenSettings.merges(stage) && AdapterFolder.isAdapter(stage.model())) {
+            link(model, out);
             return;
         }
         new RunFolder(out).clearLeftovers(Log.NOTICES); // a killed merge leaves up to a whole model
-        if (!hasSameWeights(stage.model(), out.resolve(ADAPTER)) || !GpuWeights.isWhole(out.resolve(MODEL))) {
+        if (!hasSameWeights(model, out.resolve(ADAPTER)) || !GpuWeights.isWhole(out.resolve(MODEL))) {
             remove(out, ADAPTER); // also after a crash, an adapter must belong to the model next to it
-            merge(stage, out);
+            merge(stage, model, out);
         }
-        link(stage.model(), out, ADAPTER);
+        link(model, out, ADAPTER);
     }
 
-    private static void merge(PipelineStage stage, Path out) {
+    private static void merge(PipelineStage stage, Path model, Path out) {
         RunSettings run = stage.config().get(RunSettings.class);
         ModelFolder.Format format = new ModelFolder.Format(run.saveDtype().dtype(), (long) (run.maxShardSize() * 1e9));
         Activity.during(StageNeed.MERGING, () -> {
             new RunFolder(out).put(MODEL,
-                    place -> Models.merge(stage.model(), AdapterFolder.baseFolder(stage.model()), place, format));
+                    place -> Models.merge(model, AdapterFolder.baseFolder(model), place, format));
             return out;
         });
     }

@@ -1,7 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.train.choice.RlhfChoice;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
@@ -11,6 +11,10 @@ import dev.hone.model.hub.GpuWeights;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.train.choice.RlhfChoice;
+import dev.hone.train.task.TaskReader;
+import dev.hone.train.verdict.ReplyWriter;
 
 /**
  * Chooses a small encoder as the start of the reward model, if the task suits it.
@@ -19,7 +23,8 @@ import dev.hone.pipeline.stage.Stage;
  */
 record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
     static final String NAME = RlhfChoice.ENCODER_NAME;
-    private static final String DOWNLOAD = "92 MB";
+    private static final String DOWNLOAD = "@@DOWNLOAD";
+    private static final String LICENCE = "Apache 2.0";
     /** The user has chosen these values for the language model, and they can break an encoder. */
     private static final Set<String> OF_LANGUAGE_MODEL = Set.of("train_mode", "quantisation", "adapter",
             "num_layers_unfrozen", "lisa_activated_layers",
@@ -37,16 +42,15 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             return Optional.empty();
         }
         Optional<String> objection = objection();
-        if (objection.isPresent()) {
-            notes.accept("the reward model starts from the language model, because " + objection.get());
-            return Optional.empty();
-        }
+        if (objection.isPresent()) { return rejected(objection.get(), notes); }
         boolean cached = Hub.cached(NAME).isPresent();
         try {
             Config named = ConfigReader.of(RlhfSettings.class)
                     .bind(Map.of("model", NAME, "out", local.out().toString()), StageDraft.ORIGIN);
             Path folder = files.apply(named).get(RlhfSettings.class).model();
-            PipelineEstimate.summary("plan: the reward model starts from " + NAME
+            objection = data.texts().objection(Tokenizer.load(folder));
+            if (objection.isPresent()) { return rejected(objection.get(), notes); }
+            PipelineEstimate.summary("plan: the reward model starts from " + NAME + " (" + LICENCE + ")"
                     + (cached ? "" : ", a download of " + DOWNLOAD) + ", unless you set --reward_from_sft")
                     .sendTo(notes);
             return Optional.of(folder);
@@ -60,6 +64,18 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
         }
     }
 
+    private static Optional<Path> rejected(String cause, Consumer<String> notes) {
+        notes.accept("the reward model starts from the language model, because " + cause);
+        return Optional.empty();
+    }
+
+    /** Whether the user's {@code reward_base} would miss what the raters have judged. It then warns. */
+    boolean isBlind(Consumer<String> notes) {
+        Optional<String> cause = local.rewardBase().filter(TaskReader::isEncoder).flatMap(base -> data.texts().blindness(Tokenizer.load(base)));
+        cause.ifPresent(text -> Notice.warning("model", "the reward model starts from the language model instead of reward_base, because " + text).sendTo(notes));
+        return cause.isPresent();
+    }
+
     private Optional<String> objection() {
         long parameters = GpuWeights.count(local.model()).parameters();
         if (parameters < RlhfChoice.ENCODER_LEAST_PARAMETERS.number()
@@ -67,12 +83,13 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             return Optional.of("an encoder suits only policies of 50 to 900 M parameters");
         }
         if (data.method().limitsCosts()) { return Optional.of("an encoder was not measured on safety labels"); }
+        if (!ReplyWriter.savedSystemPrompt(Stream.of(local.model())).isEmpty()) { return Optional.of("your model has a system prompt"); }
         if (local.maxCompletionLength().orElse(0) > RlhfChoice.ENCODER_ANSWER_TOKENS.count()) {
             return Optional.of("the answers may be long");
         }
         Stage reward = Objects.requireNonNull(RlhfStages.kinds(local, data.method()).get(RlhfStages.REWARD));
         return overrides.unread().values(RlhfStages.REWARD, reward.reader(), List.of()).keys().stream()
                 .filter(key -> OF_LANGUAGE_MODEL.contains(key) || key.startsWith("lora_")).findFirst()
-                .map(key -> "you have set " + key).or(data.encoderObjection());
+                .map(key -> "you have set " + key).or(data.texts()::objection);
     }
 }

@@ -1,10 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
-import dev.hone.stored.StoredJob;
-import dev.hone.stored.StoredPipeline;
-import dev.hone.pipeline.plan.ChosenSettings;
-import dev.hone.train.task.TaskReader;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
@@ -21,6 +18,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelineProgress;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.plan.ChosenSettings;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineEstimate;
 import dev.hone.pipeline.plan.PipelineFile;
@@ -38,6 +36,8 @@ import dev.hone.pipeline.resume.PipelineState;
 import dev.hone.pipeline.resume.StageDecision;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.stored.StoredJob;
+import dev.hone.stored.StoredPipeline;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.train.checkpoint.FileDigest;
@@ -50,6 +50,7 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.task.DataCheck;
+import dev.hone.train.task.TaskReader;
 
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
 public final class Rlhf {
@@ -212,15 +213,17 @@ public final class Rlhf {
     private RlhfJob job(RlhfData data, Map<String, String> digests, Optional<RlhfJob> replaced) {
         return new RlhfJob(StoredJob.FORMAT, task(data.method()), overrides.toMap(), digests,
                 new RlhfJob.Rows(data.rows().counts(), data.longestAnswer(), data.plain(), data.obstacle()),
-                new ChosenSettings(Map.of(), false, false), Rounds.of(settings, replaced.map(RlhfJob::rounds)));
+                ChosenSettings.ofBase(false, false), Rounds.of(settings, replaced.map(RlhfJob::rounds)));
     }
 
     /** @param receiver is told which model the reward model starts from */
     private RlhfDraft.Writer writer(RlhfJob job, RlhfSettings local, RlhfData data, PipelineSite site,
             Consumer<String> receiver) {
-        Optional<Path> chosen = new RewardEncoder(local, data, overrides).folder(site.files(), receiver);
-        boolean encoder = chosen.isPresent() || local.rewardBase().filter(TaskReader::isEncoder).isPresent();
-        return new RlhfDraft.Writer(job.with(new ChosenSettings(Map.of(), encoder, false), job.rounds()),
+        RewardEncoder choice = new RewardEncoder(local, data, overrides);
+        boolean replaced = job.chosen().baseReplaced().isPresent() || choice.isBlind(receiver);
+        Optional<Path> chosen = replaced ? Optional.empty() : choice.folder(site.files(), receiver);
+        boolean encoder = chosen.isPresent() || !replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent();
+        return new RlhfDraft.Writer(job.with(ChosenSettings.ofBase(encoder, replaced), job.rounds()),
                 chosen.map(folder -> Config.with(local, Map.of("reward_base", folder))).orElse(local), data.rows(),
                 overrides, kinds);
     }
@@ -320,23 +323,40 @@ public final class Rlhf {
     /** Adds the SFT on a round's best answers, and chooses its settings. */
     private void imitate(RlhfJob job, int round) {
         String stage = RlhfStages.name(RlhfStages.IMITATE, round);
+        RlhfJob longer = job.with(job.chosen(), job.rounds().imitating(round));
+        change(job, longer, chosen -> job.chosen().with(stage, chosen.of(stage)));
+        PipelineEstimate.summary("plan: the new stage " + stage + " learns the written and the preferred answers")
+                .sendTo(notes);
+    }
+
+    /**
+     * Changes the folder's job while it runs, and keeps the user's edits.
+     *
+     * @param taken gives the next job's choices from those that a new job would get
+     */
+    private void change(RlhfJob job, RlhfJob changed, UnaryOperator<ChosenSettings> taken) {
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
         try (OutFolder _ = claim()) {
             try {
-                RlhfJob longer = job.with(job.chosen(), job.rounds().imitating(round));
                 RlhfData data = writeRows(local, List.of(job.method()), _ -> {});
-                RlhfJob drafted = job(data, job.digests(), Optional.of(longer));
-                ChosenSettings chosen = writer(drafted, local, data, site(), _ -> {}).on(site()).job().chosen();
-                RlhfJob next = longer.with(job.chosen().with(stage, chosen.of(stage)), longer.rounds());
-                writeFile(next, new Edits(new PipelineFile(file()).content(Map.of()), job.stages(), Set.of())
-                        .over(next.stages()));
+                RlhfJob drafted = job(data, job.digests(), Optional.of(changed));
+                ChosenSettings chosen = writer(drafted.with(changed.chosen(), drafted.rounds()), local, data, site(), _ -> {}).on(site()).job().chosen();
+                RlhfJob next = changed.with(taken.apply(chosen), changed.rounds());
+                writeFile(next, new Edits(new PipelineFile(file()).content(Map.of()), job.stages(), Set.of()).over(next.stages()));
                 next.write(settings.out());
             } finally {
                 HubFolder.remove(newRows());
             }
         }
-        PipelineEstimate.summary("plan: the new stage " + stage + " learns the written and the preferred answers")
-                .sendTo(notes);
+    }
+
+    /** The first gate is the trial of Hone's encoder. If it fails, the language model takes its place. */
+    private void replaceEncoder(RlhfJob job) {
+        Map<String, Map<String, Object>> stages = new HashMap<>(job.chosen().stages());
+        change(job, job.with(ChosenSettings.ofBase(false, true), job.rounds()), chosen -> {
+            chosen.stages().keySet().stream().filter(stage -> stage.startsWith(RlhfStages.REWARD)).forEach(stage -> stages.put(stage, chosen.of(stage)));
+            return chosen.with(stages, job.chosen().quantised());
+        });
     }
 
     /** The stored job with the arguments of this call. */
@@ -422,15 +442,24 @@ public final class Rlhf {
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
         RlhfJob job = RlhfJob.read(settings.out()).orElseThrow();
         job.rounds().unimitated(job.settings()).ifPresent(round -> imitate(job, round));
-        PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
+        boolean onTrial = job.chosen().encoder() && job.settings().rewardBase().isEmpty();
+        try {
+            return run(job, PipelineSettings.of(file(), settings.resume(), settings.overwrite()), onTrial, listener, stop);
+        } catch (Pipeline.FailedTrial failed) {
+            Notice.warning("model", "the encoder has failed its trial, so the reward model starts again from the language model: "
+                    + failed.getMessage()).sendTo(notes);
+            replaceEncoder(RlhfJob.read(settings.out()).orElseThrow());
+            return run(job, PipelineSettings.of(file(), false, true), false, listener, stop);
+        }
+    }
+
+    private PipelineRun run(RlhfJob job, PipelineSettings selection, boolean onTrial, Pipeline.Listener listener, BooleanSupplier stop) {
         List<String> words = words(job.method());
         return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)
-                .on(cluster).run(listener, stop,
-                        run -> {
-                            job.rows().obstacle().ifPresent(
-                                    reason -> run.endEarly("reinforcement learning has not started: " + reason));
-                            return run.save();
-                        });
+                .on(cluster).trying(onTrial ? Set.of(RlhfStages.GATE) : Set.of()).run(listener, stop, run -> {
+                    job.rows().obstacle().ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+                    return run.save();
+                });
     }
 
     private record Logged(Consumer<String> notes, List<RunListener> ofStages) implements Pipeline.Listener {

@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
@@ -43,10 +44,10 @@ import dev.hone.train.verdict.CheckBudget;
  * @param longestAnswer in tokens, of nearly all preferred answers
  * @param plain whether the prompts are beginnings of texts, which need no chat template
  * @param obstacle why no reward model can be trained and tested
- * @param encoderObjection why the texts do not suit the {@link RewardEncoder}
+ * @param texts for the choice of the {@link RewardEncoder}
  */
 record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle,
-        Supplier<Optional<String>> encoderObjection) {
+        EncoderTexts texts) {
     private static final int MEASURED = 1000;
     /** Of fewer prompts, none is held out. */
     private static final int LEAST_PROMPTS = 5;
@@ -125,9 +126,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         List<Sample> answered = preferences.pairs().isEmpty() ? demonstrations : preferences.pairs();
         return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle,
-                () -> paired.pairs().size() > preferences.pairs().size()
-                        ? Optional.of("an encoder was not measured on single judgements")
-                        : EncoderTexts.objection(answered, prompts.orElse(List.of())));
+                new EncoderTexts(answered, prompts.orElse(List.of()), paired.pairs().size() > preferences.pairs().size()));
     }
 
     /**

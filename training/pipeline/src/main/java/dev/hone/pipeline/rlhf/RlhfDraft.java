@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+
 import dev.hone.config.ConfigException;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
@@ -54,13 +55,13 @@ record RlhfDraft(RlhfJob job, PipelineFile.Content content, List<Notice> notices
                 if (!notices.contains(notice)) { notices.add(notice); } // many hold for several stages
             };
             try (StandIns standIns = new StandIns()) {
-                boolean encoder = job.chosen().encoder();
+                
                 RlhfStages stages = new RlhfStages(
-                        job.with(new ChosenSettings(Map.of(), encoder, quantised), job.rounds()),
+                        job.with(job.chosen().with(Map.of(), quantised), job.rounds()),
                         overrides, Optional.of(new StageDraft.Planning(local, rows, receiver, standIns, site)));
                 List<StageDraft> drafts = stages.all();
                 PipelineFile.Content content = stages.content(drafts);
-                ChosenSettings chosen = new ChosenSettings(StageDraft.chosen(drafts), encoder, quantised);
+                ChosenSettings chosen = job.chosen().with(StageDraft.chosen(drafts), quantised);
                 return new RlhfDraft(job.with(chosen, job.rounds()), content, notices,
                         new StageEstimator(Rlhf.plan(local.out(), content, kinds), site, StageEstimator.Rows.READ)
                                 .afterChoice(StageDraft.estimates(drafts), chosen).estimate(_ -> true));

@@ -40,7 +40,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     static final String IMITATE = "imitate";
     static final String REWARD = "reward";
     private static final String COST = "cost";
-    private static final String GATE = "gate";
+    static final String GATE = "gate";
     private static final String COMPARE = CompareStage.NAME;
     /** The keys with which all stages sample like the policy. */
     private static final List<String> SAMPLING = List.of("max_completion_length", "max_length", "chat_template",
@@ -127,7 +127,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
     }
 
     private Model rewardBase() {
-        return named().rewardBase().map(Path::toString)
+        return named().rewardBase().filter(_ -> job.chosen().baseReplaced().isEmpty()).map(Path::toString)
                 .or(() -> Optional.of(RlhfChoice.ENCODER_NAME).filter(_ -> job.chosen().encoder()))
                 .map(name -> new Model(name, local().rewardBase().orElse(Path.of(name))))
                 .orElseGet(() -> start(named().imitates() ? 1 : 0));
@@ -338,6 +338,10 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
             rewardModel(rounds()).filter(_ -> !named().rater().equals(Rater.PEOPLE))
                     .ifPresent(model -> stage.rewardModel(model).set(RlhfChoice.BEST_OF));
         }
+        // The comparison cannot repeat these checks of the policy for another length.
+        if (costModel().isEmpty() && Stream.of("verdict_questions", "verdict_baseline").noneMatch(policy.section()::containsKey)) {
+            stage.model("update_base", start(rounds())).set(RlhfChoice.UPDATE_LENGTHS);
+        }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
         stage.copy(List.of("penalise_copies"), policy);
         costModel().ifPresent(stage::costModel);
@@ -345,7 +349,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
         stage.rows("preferences", StageRows.PAIRS).rows("preferences", StageRows.EARLIER);
         rated(stage, "preferences", Stage.ROWS, 1, rounds()).complete();
         planning.filter(_ -> !named().rater().isEmpty() || named().followsGuidelines()).ifPresent(each -> RatingBudget
-                .plan(each.local(), earlier, stage, 1 + results().size(), each.rows(), answerTokens())
+                .plan(each.local(), earlier, stage, stage.comparedModels(), each.rows(), answerTokens())
                 .forEach(notice -> notice.sendTo(each.notes())));
         return stage;
     }

@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.UrlKeys;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineFile;
@@ -107,6 +108,9 @@ final class StageDraft {
 
     /** The settings of a stage after {@link #complete}. */
     <R extends Record> R settings(Class<R> type) { return read(kind.reader()).get(type); }
+
+    /** The number of models in a completed comparison. */
+    int comparedModels() { return CompareStage.compared(read(kind.reader())).size(); }
 
     StageDraft model(Model model) { return model("model", model); }
 

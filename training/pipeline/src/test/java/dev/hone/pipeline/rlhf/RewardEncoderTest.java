@@ -3,8 +3,10 @@ package dev.hone.pipeline.rlhf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.plan.Overrides;
@@ -27,7 +29,21 @@ class RewardEncoderTest {
     private final List<String> notes = new ArrayList<>();
     private final Map<String, Object> settings = new HashMap<>();
     private final Map<String, Object> flags = new HashMap<>();
-    private UnaryOperator<Config> files = config -> config.with(Map.of("model", folder.resolve("encoder")));
+    private UnaryOperator<Config> files = config -> config.with(Map.of("model", encoder(false)));
+    private UnaryOperator<String> rejected = answer -> answer + " It is not.";
+
+    /** An encoder's files without weights. It knows the words of the English texts here, and spells all others. */
+    private Path encoder(boolean uncased) {
+        Path encoder = folder.resolve("encoder");
+        AtomicFiles.createFolder(encoder);
+        Stream<String> letters = IntStream.range('!', '~').mapToObj(Character::toString).flatMap(each -> Stream.of(each, "##" + each));
+        AtomicFiles.replace(encoder.resolve("vocab.txt"), Stream.of(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), letters,
+                Stream.of((PROMPT + " " + ANSWER + " Where can I eat near It not").split("\\W+"))).flatMap(each -> each).distinct()
+                .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
+        Results.replace(encoder.resolve("tokenizer_config.json"), Map.of("do_lower_case", uncased, "tokenizer_class", "BertTokenizer"));
+        Results.replace(encoder.resolve("config.json"), Results.read(Golden.path("scorers", "cross_encoder", "config.json"), ObjectNode.class).orElseThrow());
+        return encoder;
+    }
 
     /** @param answer empty for prompts that people will rate */
     private Optional<Path> chosen(int width, String prompt, String answer) throws IOException {
@@ -42,7 +58,7 @@ class RewardEncoderTest {
         Path pairs = model.resolve("given.jsonl");
         Results.replaceRows(pairs, IntStream.range(0, 60)
                 .mapToObj(
-                        i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", answer + " " + i)));
+                        i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", rejected.apply(answer))));
         settings.putAll(Map.of("model", model, "preferences", List.of(pairs), "out", folder, "chat_template", "none"));
         if (answer.isEmpty()) {
             Results.replaceRows(pairs, IntStream.range(0, 60).mapToObj(i -> Results.row("prompt", i + " " + prompt)));
@@ -59,29 +75,33 @@ class RewardEncoderTest {
                 Map.of("seed", 3, "grpo.learning_rate", 1e-4, "learning_rate", 2e-4, "reward.head_learning_rate", 1e-3,
                         "reward.layerwise_lr_decay", 0.9));
         assertThat(chosen(SMALL, PROMPT, ANSWER)).contains(folder.resolve("encoder"));
-        assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "--reward_from_sft");
+        assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "Apache 2.0", "--reward_from_sft");
     }
 
     @Test
     void shortEnglishRequestsGetTheEncoderBeforeAnyRating() throws IOException {
         assertThat(chosen(SMALL, "Where can I eat near the harbour?", "")).contains(folder.resolve("encoder"));
-        assertThat(chosen(SMALL, "Where can I eat near the harbour? ".repeat(20), "")).isEmpty();
+        assertThat(chosen(SMALL, "Where can I eat near the harbour? ".repeat(30), "")).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "Beschreibe die Mühle am Hafen | Die Mühle ist ein Lokal am Hafen, in dem man gut isst. | English",
-            "Beschrijf de molen in de haven | De molen is een zaak in de haven met goed Thais eten en bier. | English",
-            "描述港口的磨坊 | 磨坊是港口的一家泰国餐厅。 | English",
-            "Décris le moulin du port | The mill is a place in the harbour. | English",
-            "Sort the list in place | It is done with items.sort(key=len) in the list. | code",
-            "Was kann ich in der Stadt am Hafen essen? | '' | English",
-            "Wat is de beste molen in de haven? | '' | English",
-            "Write a Python function that sorts a list. | '' | code",
-            "What is 17 * 23? | '' | formulas"})
-    void otherTextsGetTheLanguageModel(String prompt, String answer, String cause) throws IOException {
+            "Beschreibe die Mühle am Hafen | Das Lokal am Hafen kocht jeden Abend thailändisch.",
+            "描述港口的磨坊 | 磨坊是港口的一家泰国餐厅。",
+            "Sort the list in place | It is done with items.sort(key=len) in the list.",
+            "Wat is de beste molen in de haven? | ''"})
+    void textsThatTheEncoderMustSpellGetTheLanguageModel(String prompt, String answer) throws IOException {
         assertThat(chosen(SMALL, prompt, answer)).isEmpty();
-        assertThat(notes).singleElement().asString().contains("from the language model", cause);
+        assertThat(notes).singleElement().asString().contains("from the language model", "vocabulary");
+    }
+
+    @Test
+    void pairsThatDifferOnlyInCapitalsNeedACasedTokenizer() throws IOException {
+        rejected = answer -> answer.replace("Thai", "thai").replace("The", "the");
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isPresent();
+        files = config -> config.with(Map.of("model", encoder(true)));
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes.getLast()).contains("tokenizer of the encoder cannot tell the answers apart in 60 of 60 pairs");
     }
 
     @Test

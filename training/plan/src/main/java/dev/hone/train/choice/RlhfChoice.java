@@ -64,12 +64,10 @@ public enum RlhfChoice {
     ENCODER_MOST_PARAMETERS(9e8),
     /** The prompt needs the other half of the encoder's 512 tokens. */
     ENCODER_ANSWER_TOKENS(256),
-    /** About 300 tokens of prompt and preferred answer. The rest is room for a policy's longer answers. */
-    ENCODER_CHARACTERS(1200),
-    /** The characters of a row that still fit the encoder's 512 tokens. */
-    ENCODER_LONGEST(1800),
-    /** The largest share of code and sums. The encoder reads only prose well. */
-    ENCODER_CODE(0.1),
+    /** The encoder's 512 tokens, without room for its marks and the names of the speakers. */
+    ENCODER_TOKENS(480),
+    /** Measured: the tokens for a character are below this for English prose, and above it for code and other languages. */
+    ENCODER_PIECES(0.33),
 
     // The gate
     /** Without a rater, nobody else would notice that the policy learns only the length. */
@@ -124,6 +122,8 @@ public enum RlhfChoice {
     SAFE_PTX_BATCH("ptx_batch_size", 8),
 
     // The comparison
+    /** No length of the policy's update suits all tasks. */
+    UPDATE_LENGTHS("update_lengths", List.of(0.5, 1.7)),
     /** An automatic rater also tests the picks of the reward model, with the number in the printed hone serve. */
     BEST_OF("best_of", 6);
 
@@ -131,7 +131,7 @@ public enum RlhfChoice {
     public static final String ENCODER_NAME = "cross-encoder/ms-marco-MiniLM-L6-v2";
 
     private final String key;
-    @SuppressWarnings("ImmutableEnumChecker") // a number, a truth value or a text
+    @SuppressWarnings("ImmutableEnumChecker") // a number, a truth value, a text or a fixed list
     private final Object value;
 
     RlhfChoice(Number value) { this("", value); }

@@ -2,7 +2,9 @@ package dev.hone.train.run;
 
 import module java.base;
 
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.head.RewardModel;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.RunFolder;
@@ -76,6 +78,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
                 SavedModel.averaged(settings, run.files(), run.optimizer(), trained.kept())
                         .writeAs(RunFolder.AVERAGED, run.policy(), folder);
                 host.listener().message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
+            }
+            if (main instanceof RewardModel && AdapterFolder.isAdapter(model())) {
+                host.listener().message("the model is an adapter with a score head. In Python, open it with PEFT and num_labels;"
+                        + " transformers alone needs the result of hone merge");
             }
             folder.removeEarlier();
         } catch (RuntimeException e) {

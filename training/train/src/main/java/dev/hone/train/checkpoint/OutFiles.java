@@ -35,7 +35,8 @@ public enum OutFiles {
     /** A stage that neither trains nor evaluates. */
     STAGE("""
             (gate|choice|looks|verdict|guidelines).json (rows|held-out|preferred|scores|policy-scores).jsonl
-            (samples|judge-replies|rows.jsonl.judge-replies).cache"""),
+            (samples|judge-replies|rows.jsonl.judge-replies).cache
+            *-x*/(verdict.json|manifest.json|trained-prompts.bin) *-x*/model/*"""),
     /** A sweep, without the folders of its trials. */
     SWEEP("sweep.json report.html"),
     /** The results of {@code hone evaluate}. */

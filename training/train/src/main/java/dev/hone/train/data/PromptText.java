@@ -1,7 +1,9 @@
 package dev.hone.train.data;
 
 import module java.base;
+
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.io.RowList;
 import dev.hone.config.io.Sha256;
 import dev.hone.model.AdapterFolder;
@@ -157,5 +159,11 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         }
         return String.format(Locale.ROOT, "%,d prompts (sha256 %s)", rows.size(),
                 HexFormat.of().formatHex(digest.digest()).substring(0, 16));
+    }
+
+    /** Like {@link #load}, for a run whose rewards must read the system prompt that the model's template adds. */
+    public static PromptText scored(Path model, DataSettings data) {
+        return load(model, data.text(model).template().flatMap(ChatTemplate::systemPrompt).filter(_ -> data.systemPrompt().isEmpty())
+                .map(saved -> Config.with(data, Map.of("system_prompt", saved))).orElse(data));
     }
 }

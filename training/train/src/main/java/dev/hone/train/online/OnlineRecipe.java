@@ -1,6 +1,7 @@
 package dev.hone.train.online;
 
 import module java.base;
+
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
@@ -76,7 +77,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         this.settings = plan.settings();
         this.rollouts = online.rollouts();
         this.opening = ModelOpening.of(settings);
-        this.text = PromptText.load(settings.text(), settings.data());
+        this.text = PromptText.scored(settings.text(), settings.data());
         this.validation = Validation.of(text.training(), rollouts.validationPrompts());
         this.episodes = online.rewards().program().episodes().or(online.rewards().environment()::source)
                 .map(source -> new Episodes(

@@ -1,6 +1,7 @@
 package dev.hone.train.plan;
 
 import module java.base;
+
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.objective.AlignedInputs;
@@ -43,16 +44,6 @@ public final class SharedVocabulary {
      * @param exact whether special tokens count. Fine-tuned models of one family often rename or add some.
      */
     public static Optional<String> difference(Path policy, Path other, boolean exact) {
-        if (Tokenizer.file(other).isEmpty()) { return Optional.empty(); }
-        Vocabulary expected = Vocabulary.read(policy);
-        Vocabulary found = Vocabulary.read(other);
-        for (int id = 0; id < Math.min(expected.size(), found.size()); id++) {
-            if (!expected.token(id).equals(found.token(id))
-                    && (exact || !expected.isSpecial(id) && !found.isSpecial(id))) {
-                return Optional.of("token " + id + " is " + found.token(id).orElse("none") + ", expected "
-                        + expected.token(id).orElse("none"));
-            }
-        }
-        return Optional.empty();
+        return Tokenizer.file(other).flatMap(_ -> Vocabulary.read(policy).difference(Vocabulary.read(other), exact));
     }
 }

@@ -8,8 +8,6 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.RowList;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
-import dev.hone.text.Message;
-import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -20,6 +18,7 @@ import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.ReplyProperties;
 import dev.hone.text.data.rating.Meanings;
 import dev.hone.text.data.rating.RatingScale;
+import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 
@@ -218,12 +217,9 @@ public record DataSettings(
     private Dataset withSystem(Dataset given, Optional<ChatTemplate> template) {
         new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();
-        Message first = Message.system(systemPrompt);
+        
         return given.with(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
-                && prompt.messages().stream().noneMatch(turn -> turn.role() == Role.SYSTEM)
-                        ? sample.withPrompt(
-                                prompt.with(Stream.concat(Stream.of(first), prompt.messages().stream()).toList()))
-                        : sample));
+                ? sample.withPrompt(PromptDefaults.withSystem(prompt, systemPrompt)) : sample));
     }
 
     /** Options for reading demonstrations. */

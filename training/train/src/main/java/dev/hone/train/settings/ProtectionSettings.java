@@ -1,6 +1,7 @@
 package dev.hone.train.settings;
 
 import module java.base;
+
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
@@ -12,7 +13,7 @@ public record ProtectionSettings(
                 + " Usual are the answers that the reward model was trained on, or else the first completions. 0 ="
                 + " none.")
         double outlierPenalty,
-        @Setting(value = "false", needs = "outlier_penalty", doc = "Apply outlier_penalty to copies of the prompt even if more"
+        @Setting(value = "true", needs = "outlier_penalty", doc = "Apply outlier_penalty to copies of the prompt even if more"
                 + " than a tenth of the preferred answers are copies.")
         boolean penaliseCopies,
         @Setting(value = "false", freeOnResume = true, doc = "End the run when its completions collapse, and save the"

@@ -44,7 +44,7 @@ public final class SimilarPrompts {
         int row = index - first;
         Answer own = block.get(row);
         double[] shares = shares(row);
-        Set<String> fitting = fitting(own);
+        Set<String> fitting = fitting(row);
         List<String> best = new ArrayList<>();
         double most = Double.MIN_VALUE;
         for (int other = 0; other < shares.length && !own.text().isBlank(); other++) {
@@ -63,9 +63,9 @@ public final class SimilarPrompts {
     /** One row for each of the most similar other prompts that have other answers. Ask in the order of the rows. */
     List<Integer> nearest(int index, int count) {
         read(index / BLOCK * BLOCK);
-        Answer own = block.get(index - first);
+        
         double[] shares = shares(index - first);
-        Set<String> fitting = fitting(own);
+        Set<String> fitting = fitting(index - first);
         Set<String> seen = new HashSet<>();
         return IntStream.range(0, shares.length).filter(other -> shares[other] >= NEAR).boxed()
                 .sorted(Comparator.comparingDouble(other -> -shares[other]))
@@ -83,10 +83,10 @@ public final class SimilarPrompts {
         return common;
     }
 
-    /** All answers to a row's prompt. */
-    private Set<String> fitting(Answer own) {
-        return block.stream().filter(other -> other.prompt().equals(own.prompt())).map(other -> other.text().strip())
-                .collect(Collectors.toSet());
+    /** All answers to a row's prompt, also in another spelling or order of its words. */
+    private Set<String> fitting(int row) {
+        return IntStream.range(0, block.size()).filter(other -> words.get(other).equals(words.get(row)))
+                .mapToObj(other -> block.get(other).text().strip()).collect(Collectors.toSet());
     }
 
     private void read(int from) {

@@ -1,6 +1,7 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+
 import dev.hone.config.io.Notice;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.NamedReward;
@@ -57,7 +58,7 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
                 .orElseGet(() -> initial(ended, completions.prompts));
         if (usual.freeCopies()) {
             listener.notice(Notice.warning("data", "many preferred answers copy their prompt, so copies have no " + NAME
-                    + ". The policy can learn to copy nearly always. If you do not want that, set penalise_copies true"));
+                    + ". The policy can learn to copy nearly always. If you do not want that, remove penalise_copies false"));
         }
         double factor = BigDecimal.valueOf(settings.outlierPenalty() * deviation(groups)).round(new MathContext(2))
                 .doubleValue();
