@@ -1,6 +1,7 @@
 package dev.hone.cli.page;
 
 import module java.base;
+
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
@@ -20,7 +21,9 @@ record RlhfForm(Commands commands) {
         Command rlhf = commands.require(NAME);
         return new FormCommand(NAME, rlhf.manual().summary(), rlhf::reader,
                 config -> RlhfChecks.require(config.get(RlhfSettings.class)), List.of(),
-                TRAININGS.stream().<Supplier<ConfigReader>>map(name -> commands.require(name)::reader).toList());
+                Stream.concat(TRAININGS.stream().<Supplier<ConfigReader>>map(name -> commands.require(name)::reader),
+                        commands.stages().stream().filter(stage -> List.of("teach", "rate", "gate", "compare").contains(stage.name()))
+                                .<Supplier<ConfigReader>>map(stage -> stage::reader)).toList());
     }
 
     /** The output of {@code hone plan} for a command line. Its table is one notice, and replaces the stages' lines. */

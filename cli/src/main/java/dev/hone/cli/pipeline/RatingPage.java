@@ -1,11 +1,13 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+
 import dev.hone.cli.Heartbeat;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.result.PipelineRun;
 import dev.hone.pipeline.rlhf.RatingTeam;
 import dev.hone.pipeline.rlhf.RlhfSettings;
@@ -70,10 +72,24 @@ final class RatingPage implements AutoCloseable {
         }
     }
 
+    /** Raters who were absent find the result at their link. */
+    private void keepResult(RunPage open) {
+        Optional<RatingFolder> last = RatingFolder.latest(settings.out()).filter(folder -> folder.usedAt().isPresent());
+        if (last.isEmpty()) { return; }
+        String again = Results.commandLine(last.get().command());
+        if (!terminal.interactive() || !terminal.onScreen()) {
+            terminal.note("to show the result at the raters' link, run " + again);
+            return;
+        }
+        terminal.note("the raters see the result at " + open.link() + " until you press Enter; " + again + " shows it again");
+        Heartbeat.pausedDuring(terminal, () -> terminal.in().lines().findFirst());
+    }
+
     @Override public void close() {
         page.ifPresent(open -> {
             try (open) {
                 open.end(ending);
+                if (!ending.equals(RunPage.STORED)) { keepResult(open); }
             }
         });
     }

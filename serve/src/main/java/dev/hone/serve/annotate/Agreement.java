@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.text.annotation.Judgement;
 
 /**
@@ -15,38 +16,42 @@ record Agreement(long compared, double share, double alpha) {
     private static final double BOTH_BAD = 2;
 
     /** Two labels of the same thing by different people. */
-    private record Labels(double one, double other, int people) {}
+    record Labels(double one, double other, int people) {}
 
-    static Agreement of(Task task, Collection<List<Judgement>> records, Map<String, Integer> answers) {
-        List<Labels> pairs = new ArrayList<>();
-        for (List<Judgement> judgements : records) {
-            List<List<Double>> labels = judgements.stream()
-                    .map(each -> labels(task, each, answers.getOrDefault(each.item(), 0)))
-                    .filter(each -> !each.isEmpty())
-                    .toList();
+    /** How often each two labels occur together. */
+    record Counts(Task task, Map<Labels, Long> pairs) {
+        Counts(Task task) { this(task, new HashMap<>()); }
+
+        /** @param sign 1 to add the finished judgements of a record, and −1 to take them back */
+        void add(List<Judgement> done, int answers, int sign) {
+            List<List<Double>> labels = done.stream().map(each -> labels(task, each, answers)).filter(each -> !each.isEmpty()).toList();
             for (int a = 0; a < labels.size(); a++) {
                 for (int b = 0; b < labels.size(); b++) {
                     for (int i = 0; a != b && i < labels.get(a).size(); i++) {
-                        pairs.add(new Labels(labels.get(a).get(i), labels.get(b).get(i), labels.size()));
+                        pairs.merge(new Labels(labels.get(a).get(i), labels.get(b).get(i), labels.size()), (long) sign, Long::sum);
                     }
                 }
             }
         }
-        return of(pairs, task == Task.SCALE);
+
+        Agreement result() { return of(pairs, task == Task.SCALE); }
     }
 
-    /** Each pair is in the list in both orders. A record with n people has n-1 pairs for each label. */
-    private static Agreement of(List<Labels> pairs, boolean scale) {
+    /** Each pair is counted in both orders. A record with n people has n-1 pairs for each label. */
+    private static Agreement of(Map<Labels, Long> counts, boolean scale) {
         Map<Double, Double> frequency = new TreeMap<>();
         double observed = 0;
         double labels = 0;
         long equal = 0;
-        for (Labels pair : pairs) {
-            double weight = 1.0 / (pair.people() - 1);
+        long pairs = 0;
+        for (Map.Entry<Labels, Long> counted : counts.entrySet()) {
+            Labels pair = counted.getKey();
+            double weight = counted.getValue() / (pair.people() - 1.0);
             labels += weight;
             observed += weight * distance(pair.one(), pair.other(), scale);
             frequency.merge(pair.one(), weight, Double::sum);
-            if (pair.one() == pair.other()) { equal++; }
+            pairs += counted.getValue();
+            equal += pair.one() == pair.other() ? counted.getValue() : 0;
         }
         double expected = 0;
         for (Map.Entry<Double, Double> one : frequency.entrySet()) {
@@ -55,7 +60,7 @@ record Agreement(long compared, double share, double alpha) {
             }
         }
         double alpha = expected == 0 ? Double.NaN : 1 - (labels - 1) * observed / expected;
-        return new Agreement(pairs.size() / 2, pairs.isEmpty() ? Double.NaN : (double) equal / pairs.size(), alpha);
+        return new Agreement(pairs / 2, pairs == 0 ? Double.NaN : (double) equal / pairs, alpha);
     }
 
     private static double distance(double one, double other, boolean scale) {

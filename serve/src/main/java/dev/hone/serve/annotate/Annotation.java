@@ -1,12 +1,13 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
 import dev.hone.reward.judge.label.AnswerSet;
-import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -61,7 +62,11 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     private volatile String news = "";
     private final OutFolder claim;
     private final CountDownLatch closing = new CountDownLatch(1);
-    private long written = -1;
+    private final TrainingFiles files;
+    /** The last undo of each annotator, so that a repeated request takes back nothing more. */
+    private final Map<String, Map.Entry<String, Judgement>> undos = new HashMap<>();
+    /** Why the rows or the answers are not written at present. */
+    private volatile String trouble = "";
     /** The number of prompts that the model is answering. */
     private volatile int answering;
     private int batches;
@@ -73,9 +78,8 @@ public final class Annotation implements AnnotationService, AutoCloseable {
      * @param writer writes answers for prompts that have too few
      * @param notes receives messages for the operator
      */
-    public Annotation(AnnotationSettings settings, ColumnSettings columns, Optional<AnswerWriter> writer,
-            Consumer<String> notes) {
-        this.settings = settings;
+    public Annotation(AnnotationSettings given, ColumnSettings columns, Optional<AnswerWriter> writer, Consumer<String> notes) {
+        this.settings = new RatingFolder(given.out()).keepsTruncated() ? Config.with(given, Map.of("keep_truncated", true)) : given.continued();
         this.rules = settings.rules();
         this.writer = writer;
         this.notes = notes;
@@ -107,7 +111,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
                 this.annotations = open(folder, task, settings, logs::add, notes);
                 take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
                 mentionCorrections();
-                rules.write(settings.out());
+                (task == Task.YES_NO || task == Task.SCALE ? rules.asking(settings.question(), settings.highest()) : rules).write(settings.out());
             }
         } catch (RuntimeException refused) {
             logs.forEach(SyncedLog::close);
@@ -117,6 +121,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
         this.round = sets.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Round(new RatingFolder(settings.out()), annotations, InstantSource.system()));
+        this.files = new TrainingFiles(settings, task, annotations, sets, retired);
         this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
     }
 
@@ -213,7 +218,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
 
     /** Number of finished judgements. */
     public int done() {
-        return annotations.items().stream().mapToInt(item -> annotations.done(item.id()).size()).sum();
+        return annotations.annotators().values().stream().mapToInt(counts -> counts.getOrDefault(Judgement.State.DONE, 0L).intValue()).sum();
     }
 
     /** Number of records that still need an annotator. */
@@ -225,7 +230,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     /** Whether the raters of a {@link RatingFolder} have finished. */
     public boolean isOver() { return round.filter(Round::isOver).isPresent(); }
 
-    public int records() { return annotations.items().size(); }
+    public int records() { return annotations.size(); }
 
     boolean has(String item) { return annotations.has(item); }
 
@@ -251,9 +256,10 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             Duration pause = PAUSE;
             try {
                 if (write()) { pause = Duration.ZERO; }
-                save();
+                save(false);
+                trouble = "";
             } catch (RuntimeException failure) {
-                news = "The server cannot continue: " + failure.getMessage();
+                trouble = "The server cannot continue: " + failure.getMessage();
                 Notice.warning("annotation", String.valueOf(failure.getMessage())).sendTo(notes);
                 pause = PAUSE.multipliedBy(10);
             }
@@ -330,21 +336,23 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     }
 
     /** Writes the rows for training if there are new judgements. Returns the number of rows by file. */
-    public synchronized Map<String, Integer> save() {
-        long version = annotations.version();
-        if (version == written || task == Task.REVIEW) { return Map.of(); } // training reads the reviews themselves
-        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations, sets, retired);
-        written = version;
-        return rows;
+    public Map<String, Integer> save() { return save(true); }
+
+    private synchronized Map<String, Integer> save(boolean tidy) {
+        return task == Task.REVIEW ? Map.of() : files.update(tidy); // training reads the reviews themselves
     }
 
     public List<Route> routes() { return AnnotationRoutes.of(_ -> this); }
 
-    @Override public Map<String, Object> undo(String annotator) {
+    @Override public Map<String, Object> undo(String annotator, Optional<String> request) {
         round.ifPresent(Round::touch);
-        return annotations.undo(annotator)
-                .map(last -> view(annotations.require(last.item()), annotator, Optional.of(last)))
-                .orElseThrow(() -> ApiException.badRequest("there is nothing to undo"));
+        synchronized (undos) {
+            Judgement last = Optional.ofNullable(undos.get(annotator)).filter(former -> request.equals(Optional.of(former.getKey())))
+                    .map(Map.Entry::getValue).or(() -> annotations.undo(annotator))
+                    .orElseThrow(() -> ApiException.badRequest("there is nothing to undo"));
+            request.ifPresent(id -> undos.put(annotator, Map.entry(id, last)));
+            return view(annotations.require(last.item()), annotator, Optional.of(last));
+        }
     }
 
     @Override public void finish(String annotator, Optional<String> shown) {
@@ -356,43 +364,34 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     }
 
     @Override public Map<String, Object> about() {
-        return Json.object("task", task.text(), "question", settings.question(), "scale", settings.scale(),
+        return Json.object("task", task.text(), "question", settings.question(), "scale", settings.highest(),
                 "guidelines", rules.guidelines(), "writes", writer.isPresent(), "keep_truncated",
                 settings.keepTruncated(), "ranks_only", !sets.isEmpty());
     }
 
     @Override public Map<String, Object> status(String annotator) {
-        List<Item> items;
+        int records;
         int unanswered;
         int left;
         synchronized (prompts) {
-            items = annotations.items();
+            records = annotations.size();
             unanswered = unanswered();
             left = annotations.left();
         }
         Map<String, Map<Judgement.State, Long>> counts = annotations.annotators();
         Map<Judgement.State, Long> byState = counts.getOrDefault(annotator, Map.of());
-        Map<String, Integer> answers = items.stream()
-                .collect(Collectors.toMap(Item::id, item -> item.answers().size()));
-        Agreement agreement = Agreement.of(task, items.stream().map(item -> annotations.done(item.id()))
-                .filter(done -> done.size() > 1).toList(), answers);
-        return Json.object("total", items.size() + unanswered, "left", left + unanswered, "pairs", pairs(items), "mine",
+        Agreement agreement = annotations.agreement();
+        return Json.object("total", records + unanswered, "left", left + unanswered, "pairs", annotations.pairs(),
+ "result", Json.orNull(round.flatMap(Round::result)), "mine",
                 byState.getOrDefault(Judgement.State.DONE, 0L), "drafts",
                 byState.getOrDefault(Judgement.State.DRAFT, 0L),
-                "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
+                "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", trouble.isEmpty() ? news : trouble, "annotators",
                 counts.entrySet().stream().map(each -> Json.object("name", each.getKey(), "done",
                         each.getValue().getOrDefault(Judgement.State.DONE, 0L))).toList(),
                 "round", Json.orNull(round.map(Round::json)),
                 "agreement", Json.orNull(Optional.of(agreement).filter(each -> each.compared() > 0)
                         .map(each -> Json.object("compared", each.compared(), "share", each.share(), "alpha",
                                 Double.isNaN(each.alpha()) ? Json.orNull(Optional.empty()) : each.alpha()))));
-    }
-
-    private int pairs(List<Item> items) {
-        return task != Task.RANK
-                ? 0
-                : items.stream().mapToInt(item -> Ranking.byPeople(AnswerSet.of(item), item,
-                        annotations.done(item.id())).pairs(settings.keepTruncated()).size()).sum();
     }
 
     /** The number of prompts that the model has yet to answer. */
@@ -418,8 +417,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             case "skipped" -> Annotations.Queue.SKIPPED;
             default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft, skipped or held");
         };
-        return annotations.next(annotator, chosen).map(item -> view(item, annotator,
-                annotations.judgement(item.id(), annotator)))
+        return annotations.next(annotator, chosen).map(item -> view(item, annotator, annotations.entered(item.id(), annotator)))
                 .orElseGet(() -> Json.object("item", Json.orNull(Optional.empty()), "waiting", unanswered() > 0,
                         "complete", isComplete(), "held", annotations.needing(annotator), "status", status(annotator)));
     }
@@ -435,11 +433,10 @@ public final class Annotation implements AnnotationService, AutoCloseable {
                 Json.orNull(round.map(Round::json)));
     }
 
-    @Override public void judge(String annotator, Fields form) {
+    @Override public Optional<String> judge(String annotator, Fields form) {
         round.ifPresent(Round::touch);
         Item item = annotations.require(form.requiredText("item"));
-        Judgement judgement = JudgementForm.read(form, item, annotator, annotations.order(item, annotator), task,
-                settings.scale());
+        Judgement judgement = JudgementForm.read(form, item, annotator, annotations.order(item, annotator), task, settings.highest());
         try {
             annotations.submit(corrections.map(all -> all.complete(judgement)).orElse(judgement),
                     form.text("replaces"));
@@ -447,6 +444,7 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             Notice.warning("not_saved", String.valueOf(full.getMessage())).sendTo(notes);
             throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
         }
+        return round.flatMap(Round::lateness).filter(_ -> judgement.state() == Judgement.State.DONE);
     }
 
     /** Writes the rows for training and releases the folder. */

@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Request;
@@ -26,21 +27,25 @@ public final class AnnotationRoutes {
                         request -> Response.json(of.apply(request).latest(annotator(request.query("annotator"))))),
                 Route.post("/annotate/next", "Returns the next `item` with its `prompt` and `answers`. Body:"
                         + " `annotator`, and optionally `queue` (`draft`, `skipped`, or `held` by others).",
-                        request -> next(of.apply(request), request.json())),
+                        request -> Response.json(next(of.apply(request), request.json()))),
                 Route.get("/annotate/image", "Returns the image of a record by its `?tag=`, as PNG.",
                         request -> Response.bytes(200, "image/png", request.query("tag").flatMap(Image::find)
                                 .orElseThrow(() -> ApiException.notFound("there is no such image")).preview(PREVIEW))),
                 Route.post("/annotate/judge", "Stores an annotation, and returns the next record. Body: a unique `id`,"
                         + " `annotator`, the record's `item` and `replaces`, and `state` (`done`, `draft` or"
                         + " `skipped`). The task needs `text`, `scores`, `all_bad` or `groups`: `[[1], [0]]` prefers"
-                        + " the second answer, and `[[0, 1]]` is a tie.", request -> {
+                        + " the second answer, and `[[0, 1]]` is a tie. A late annotation gets a `notice`.", request -> {
                             Fields form = request.json();
                             AnnotationService service = of.apply(request);
-                            service.judge(annotator(form.text("annotator")), form);
-                            return next(service, form);
+                            Optional<String> notice = service.judge(annotator(form.text("annotator")), form);
+                            Map<String, Object> next = new LinkedHashMap<>(next(service, form));
+                            notice.ifPresent(text -> next.put("notice", text));
+                            return Response.json(next);
                         }),
-                Route.post("/annotate/undo", "Takes the latest annotation back. Body: `annotator`.",
-                        request -> Response.json(of.apply(request).undo(annotator(request.json().text("annotator"))))),
+                Route.post("/annotate/undo", "Takes the latest annotation back. Body: `annotator`, and optionally a unique `id`.", request -> {
+                    Fields form = request.json();
+                    return Response.json(of.apply(request).undo(annotator(form.text("annotator")), form.text("id")));
+                }),
                 Route.post("/annotate/finish", "Ends a round with the ratings so far. Body: `annotator`.", request -> {
                     Fields form = request.json();
                     of.apply(request).finish(annotator(form.text("annotator")), form.text("round"));
@@ -48,8 +53,8 @@ public final class AnnotationRoutes {
                 }));
     }
 
-    private static Response next(AnnotationService service, Fields form) {
-        return Response.json(service.next(annotator(form.text("annotator")), form.text("queue")));
+    private static Map<String, Object> next(AnnotationService service, Fields form) {
+        return service.next(annotator(form.text("annotator")), form.text("queue"));
     }
 
     private static String annotator(Optional<String> name) {

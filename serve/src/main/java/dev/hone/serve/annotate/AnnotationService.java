@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.serve.Fields;
 
 /** Answers the requests of the annotation page. {@link AnnotationRoutes} describes them. */
@@ -13,9 +14,11 @@ public interface AnnotationService {
 
     Map<String, Object> next(String annotator, Optional<String> queue);
 
-    void judge(String annotator, Fields form);
+    /** Stores a judgement. Returns a sentence for the annotator if it has come too late to count at once. */
+    Optional<String> judge(String annotator, Fields form);
 
-    Map<String, Object> undo(String annotator);
+    /** @param request identifies the request, which then counts once */
+    Map<String, Object> undo(String annotator, Optional<String> request);
 
     /** @param round the id of the round that the page shows */
     void finish(String annotator, Optional<String> round);

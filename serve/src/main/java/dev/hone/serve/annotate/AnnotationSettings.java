@@ -1,10 +1,12 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.RatingRules;
 
 /** Settings of an annotation task. */
@@ -21,10 +23,10 @@ public record AnnotationSettings(
                 + " with new_prompts, rank if records have several answers or a model generates them, yes_no if they"
                 + " have one, otherwise write.")
         Optional<Task> task,
-        @Setting(doc = "Question for yes_no and scale. Default: whether the answer is good, or how good it is.")
+        @Setting(doc = "Question for yes_no and scale. Default: as before in this folder, or whether the answer is good, or how good it is.")
         String question,
-        @Setting(value = "5", min = 2, max = 9, doc = "Highest value of the scale; the lowest is 1.")
-        int scale,
+        @Setting(min = 2, max = 9, doc = "Highest value of the scale; the lowest is 1. Default: as before in this folder, or 5.")
+        Optional<Integer> scale,
         @Setting(doc = "Text file with guidelines, shown next to each record.")
         Optional<Path> guidelines,
         @Setting(min = 1, max = 100, doc = "Number of people who annotate each record. Agreement"
@@ -60,6 +62,25 @@ public record AnnotationSettings(
         return Config.with(this, Map.of("data", List.of()));
     }
 
+    int highest() { return scale.orElse(5); }
+
+    /**
+     * These settings with the question and the scale of their folder.
+     *
+     * @throws dev.hone.config.ConfigException if its labels answer another question
+     */
+    AnnotationSettings continued() {
+        Optional<RatingRules.Question> stored = isReview() ? Optional.empty() : RatingRules.read(out).question();
+        if (stored.isEmpty()) { return this; }
+        boolean labelled = new AnnotationFolder(out).judgements().toFile().length() > 0;
+        RatingRules.Question former = stored.get();
+        String remedy = "The labels in " + out + " answer that. Leave this flag out, or use another out folder.";
+        new Checks().require(!labelled || question.isEmpty() || question.equals(former.text()), "question", question,
+                former.text().isEmpty() ? "the usual question" : "\"" + former.text() + "\"", remedy)
+                .require(!labelled || scale.orElse(former.scale()) == former.scale(), "scale", highest(), String.valueOf(former.scale()), remedy).done();
+        return Config.with(this, Map.of("question", question.isEmpty() ? former.text() : question, "scale", scale.orElse(former.scale())));
+    }
+
     boolean hasDefaultOut() { return out.equals(Path.of(OUT)); }
 
     /**
@@ -70,6 +91,6 @@ public record AnnotationSettings(
     public RatingRules rules() {
         RatingRules stored = isReview() ? new RatingRules(1, "") : RatingRules.read(out);
         return new RatingRules(annotatorsPerRecord.orElse(stored.annotatorsPerRecord()),
-                guidelines.map(RatingRules::guidelines).orElse(stored.guidelines()));
+                guidelines.map(RatingRules::guidelines).orElse(stored.guidelines()), stored.question());
     }
 }

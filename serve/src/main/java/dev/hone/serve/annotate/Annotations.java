@@ -1,7 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
-import dev.hone.reward.judge.label.Ranking;
+
 import dev.hone.serve.ApiException;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
@@ -19,18 +19,26 @@ final class Annotations {
     private final InstantSource clock;
     /** The log for each record. */
     private final Function<String, SyncedLog> logs;
-    private final Map<String, Item> items = new LinkedHashMap<>();
+    private final SequencedMap<String, Item> items = new LinkedHashMap<>();
     private final Trees trees;
     /** The records from which those of {@link Task#TREE} grow. */
     private final List<Item> roots = new ArrayList<>();
     private final Judgements judgements = new Judgements();
     private final OpenRecords open;
     /** Records that an annotator has finished, for undo. */
-    private final Map<String, Deque<String>> finished = new HashMap<>();
+    private final Map<String, SequencedSet<String>> finished = new HashMap<>();
+    /** By annotator and state, the drafts and the skipped records, from the one that has waited longest. */
+    private final Map<List<Object>, SequencedSet<String>> postponed = new HashMap<>();
+    /** What an annotator has taken back, by annotator and record. It is offered again. */
+    private final Map<List<String>, Judgement> undone = new HashMap<>();
+    /** The records whose judgements have changed since {@link #takeChanged}. */
+    private final Set<String> changed = new LinkedHashSet<>();
+    private final boolean keepTruncated;
+    private Tally tally;
     private final Set<String> seen = new HashSet<>();
     /** The finished judgements that later ones have replaced, by the ids of these. */
     private final Map<String, Judgement> replaced = new HashMap<>();
-    private long version;
+    
 
     /** The records from which an annotator takes the next one. {@code HELD} adds those that others have open. */
     enum Queue {
@@ -41,6 +49,8 @@ final class Annotations {
             OpenRecords open, List<Judgement> former) {
         this.task = task;
         this.wanted = settings.rules().annotatorsPerRecord();
+        this.keepTruncated = settings.keepTruncated();
+        this.tally = new Tally(task, wanted, keepTruncated);
         this.trees = new Trees(settings);
         this.clock = clock;
         this.logs = logs;
@@ -50,22 +60,46 @@ final class Annotations {
 
     private void count(Judgement judgement) {
         seen.add(judgement.id());
-        version++;
-        judgement(judgement.item(), judgement.annotator()).filter(former -> former.state() == Judgement.State.DONE)
-                .ifPresent(former -> replaced.put(judgement.id(), former));
+        String id = judgement.item();
+        List<Judgement> before = of(id);
+        judgement(id, judgement.annotator()).ifPresent(former -> {
+            postponed(former.annotator(), former.state()).remove(id);
+            if (former.state() == Judgement.State.DONE) { replaced.put(judgement.id(), former); }
+        });
         judgements.add(judgement);
-        Deque<String> past = finished.computeIfAbsent(judgement.annotator(), _ -> new ArrayDeque<>());
-        past.remove(judgement.item());
-        if (judgement.state() != Judgement.State.UNDONE) { past.addLast(judgement.item()); }
+        changed.add(id);
+        Optional.ofNullable(items.get(id)).ifPresent(item -> tally.update(item, before, of(id)));
+        past(judgement.annotator()).remove(id);
+        undone.remove(List.of(judgement.annotator(), id));
+        switch (judgement.state()) {
+            case UNDONE -> undone.put(List.of(judgement.annotator(), id), judgement);
+            case DRAFT, SKIPPED -> postponed(judgement.annotator(), judgement.state()).add(id);
+            case DONE -> {}
+        }
+        if (judgement.state() != Judgement.State.UNDONE) { past(judgement.annotator()).add(id); }
+    }
+
+    private SequencedSet<String> past(String annotator) { return finished.computeIfAbsent(annotator, _ -> new LinkedHashSet<>()); }
+
+    private SequencedSet<String> postponed(String annotator, Judgement.State state) {
+        return postponed.computeIfAbsent(List.of(annotator, state), _ -> new LinkedHashSet<>());
+    }
+
+    /** Counts anew, after records have gone or moved. */
+    private void recount() {
+        tally = new Tally(task, wanted, keepTruncated);
+        items.values().forEach(item -> tally.update(item, List.of(), of(item.id())));
     }
 
     /** Adds records; those with the same content exist once. */
     synchronized void add(Collection<Item> more) {
         if (task == Task.TREE) {
             roots.addAll(more);
+            int known = items.size();
             more.forEach(root -> trees.grow(root, this::done, items));
+            items.sequencedValues().reversed().stream().limit(items.size() - known).toList().reversed().forEach(item -> tally.update(item, List.of(), of(item.id())));
         } else {
-            more.forEach(item -> items.putIfAbsent(item.id(), item));
+            more.forEach(item -> { if (items.putIfAbsent(item.id(), item) == null) { tally.update(item, List.of(), of(item.id())); } });
         }
     }
 
@@ -74,13 +108,22 @@ final class Annotations {
         int before = items.size();
         items.values().removeIf(item -> item.model().equals(model) && of(item.id()).isEmpty()
                 && !open.isOpen(item.id()));
+        recount();
         return before - items.size();
     }
 
     synchronized List<Item> items() { return List.copyOf(items.values()); }
 
-    /** Changes with each judgement. */
-    synchronized long version() { return version; }
+    synchronized int size() { return items.size(); }
+
+    synchronized Optional<Item> find(String id) { return Optional.ofNullable(items.get(id)); }
+
+    /** The ids of the records whose judgements have changed since the last call. */
+    synchronized List<String> takeChanged() {
+        List<String> ids = List.copyOf(changed);
+        changed.clear();
+        return ids;
+    }
 
     private List<Judgement> of(String item) { return judgements.all(item); }
 
@@ -93,6 +136,11 @@ final class Annotations {
         return of(item).stream().filter(each -> each.annotator().equals(annotator)).findFirst();
     }
 
+    /** What a record's form begins with: the annotator's judgement, or else the one that they have taken back. */
+    synchronized Optional<Judgement> entered(String item, String annotator) {
+        return judgement(item, annotator).or(() -> Optional.ofNullable(undone.get(List.of(annotator, item))));
+    }
+
     synchronized boolean has(String id) { return items.containsKey(id); }
 
     synchronized Item require(String id) { return Optional.ofNullable(items.get(id)).orElseThrow(() -> missing(id)); }
@@ -102,34 +150,30 @@ final class Annotations {
     synchronized List<Integer> order(Item item, String annotator) { return open.order(item, annotator); }
 
     /** Number of records that still need an annotator. */
-    synchronized int left() {
-        return (int) items.values().stream().filter(item -> done(item.id()).size() < wanted).count();
-    }
+    synchronized int left() { return tally.left(); }
+
+    synchronized int pairs() { return tally.pairs(); }
+
+    synchronized Agreement agreement() { return tally.agreement(); }
 
     /** Whether enough people have finished or skipped each record. */
-    synchronized boolean isSettled() {
-        return items.keySet().stream().allMatch(item -> Ranking.isSettled(of(item), wanted));
-    }
+    synchronized boolean isSettled() { return tally.isSettled(); }
 
     /** Whether somebody has opened a record that lacks judgements. */
     synchronized boolean isBeingRated() {
         open.expire(clock.instant());
-        return items.keySet().stream().anyMatch(item -> open.isOpen(item) && done(item).size() < wanted);
+        return open.all().anyMatch(item -> items.containsKey(item) && done(item).size() < wanted);
     }
 
     /** The number of records that need this annotator, including those that others have open. */
-    synchronized long needing(String annotator) {
-        return items.keySet().stream().filter(item -> isIn(Queue.HELD, item, annotator)).count();
-    }
+    synchronized long needing(String annotator) { return tally.countNeeding(annotator); }
 
-    private boolean isIn(Queue queue, String item, String annotator) {
-        Optional<Judgement.State> state = judgement(item, annotator).map(Judgement::state);
+    private Stream<Item> queue(Queue queue, String annotator) {
         return switch (queue) {
-            case DRAFT -> state.equals(Optional.of(Judgement.State.DRAFT));
-            case SKIPPED -> state.equals(Optional.of(Judgement.State.SKIPPED));
-            case HELD -> state.isEmpty() && done(item).size() < wanted;
-            case OPEN -> state.isEmpty()
-                    && done(item).size() + (open.isOpen(item, annotator) ? 0 : open.others(item, annotator)) < wanted;
+            case DRAFT, SKIPPED -> postponed(annotator, Judgement.State.valueOf(queue.name())).stream().flatMap(id -> find(id).stream());
+            case HELD -> tally.needing(annotator);
+            case OPEN -> tally.needing(annotator)
+                    .filter(item -> open.isOpen(item.id(), annotator) || done(item.id()).size() + open.others(item.id(), annotator) < wanted);
         };
     }
 
@@ -137,7 +181,7 @@ final class Annotations {
     synchronized Optional<Item> next(String annotator, Queue queue) {
         Instant now = clock.instant();
         open.expire(now);
-        Optional<Item> next = items.values().stream().filter(item -> isIn(queue, item.id(), annotator)).findFirst();
+        Optional<Item> next = queue(queue, annotator).findFirst();
         open.set(annotator, next.map(item -> Map.of(item.id(), now)).orElse(Map.of()));
         return next;
     }
@@ -159,6 +203,13 @@ final class Annotations {
             throw ApiException.of(409, "You have already stored that record in another window, and that entry stays."
                     + " To change it, open it under My latest records.").code("stale_record");
         }
+        boolean surplus = task != Task.REVIEW && judgement.state() == Judgement.State.DONE && done(judgement.item()).size() >= wanted
+                && done(judgement.item()).stream().noneMatch(each -> each.annotator().equals(judgement.annotator()));
+        if (surplus) { // it could cancel the rating of the person who has taken the record over
+            store(judgement.repeated(Judgement.State.DRAFT, clock.instant()));
+            throw ApiException.of(409, "Somebody else has finished that record meanwhile, and their rating counts."
+                    + " Your entry is among your drafts.").code("taken_over");
+        }
         store(judgement);
     }
 
@@ -169,12 +220,13 @@ final class Annotations {
         if (task == Task.TREE) {
             items.clear();
             roots.forEach(root -> trees.grow(root, this::done, items));
+            recount();
         }
     }
 
     /** Opens the annotator's latest record again. A judgement that the latest one has replaced counts again. */
     synchronized Optional<Judgement> undo(String annotator) {
-        Deque<String> past = finished.getOrDefault(annotator, new ArrayDeque<>());
+        SequencedSet<String> past = past(annotator);
         while (!past.isEmpty() && !items.containsKey(past.getLast())) { past.removeLast(); }
         if (past.isEmpty()) { return Optional.empty(); }
         Judgement last = judgement(past.getLast(), annotator).orElseThrow();
@@ -187,17 +239,10 @@ final class Annotations {
 
     /** The annotator's latest judgements, newest first. */
     synchronized List<Judgement> latest(String annotator, int count) {
-        Iterable<String> past = () -> finished.getOrDefault(annotator, new ArrayDeque<>()).descendingIterator();
-        return StreamSupport.stream(past.spliterator(), false).filter(items::containsKey).limit(count)
+        return past(annotator).reversed().stream().filter(items::containsKey).limit(count)
                 .map(item -> judgement(item, annotator).orElseThrow()).toList();
     }
 
     /** Number of judgements in each state by annotator. */
-    synchronized Map<String, Map<Judgement.State, Long>> annotators() {
-        Map<String, Map<Judgement.State, Long>> counts = new TreeMap<>();
-        items.keySet().forEach(item -> of(item).forEach(judgement -> counts
-                .computeIfAbsent(judgement.annotator(), _ -> new EnumMap<>(Judgement.State.class))
-                .merge(judgement.state(), 1L, Long::sum)));
-        return counts;
-    }
+    synchronized Map<String, Map<Judgement.State, Long>> annotators() { return tally.annotators(); }
 }

@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -29,8 +30,12 @@ final class JudgementForm {
                 form.flag("all_bad").orElse(false), form.text("text").orElse("").strip(),
                 unshuffled(form.items("scores"), order, form), form.number("seconds", 0, 1e9).orElse(0.0));
         if (given.text().length() > LONGEST) { throw form.wrong("text", "at most " + LONGEST + " characters"); }
-        if (given.state() == Judgement.State.DONE) { requireComplete(given, form, item, task, scale); }
-        return given;
+        if (given.state() != Judgement.State.DONE) { return given; }
+        requireComplete(given, form, item, task, scale);
+        // The field begins with the answer that was best at that time. Its unchanged copy must not become a demonstration.
+        boolean copiesLoser = task == Task.RANK && given.groups().stream().skip(1).flatMap(List::stream)
+                .anyMatch(answer -> item.answers().get(answer).strip().equals(given.text()));
+        return copiesLoser ? given.withText("") : given;
     }
 
     private static int place(Fields form, JsonNode displayed, int size) {

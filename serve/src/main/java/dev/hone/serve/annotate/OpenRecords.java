@@ -1,9 +1,10 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
-import dev.hone.stored.StoredOrders;
 import dev.hone.serve.Json;
+import dev.hone.stored.StoredOrders;
 import dev.hone.text.annotation.Item;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -65,6 +66,8 @@ final class OpenRecords {
     }
 
     boolean isOpen(String item) { return byAnnotator.values().stream().anyMatch(items -> items.containsKey(item)); }
+
+    Stream<String> all() { return byAnnotator.values().stream().flatMap(items -> items.keySet().stream()); }
 
     /** Number of other people who have a record open. */
     int others(String item, String annotator) {

@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.config.ConfigException;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.judge.label.RatingFolder;
@@ -83,26 +84,24 @@ public final class RunRounds implements AnnotationService {
     }
 
     /** A rating can arrive after its round, or before a restarted run has opened the round again. It is stored too. */
-    @Override public synchronized void judge(String annotator, Fields form) {
+    @Override public synchronized Optional<String> judge(String annotator, Fields form) {
         String item = form.requiredText("item");
-        if (current.isPresent() && current.get().has(item)) {
-            current.get().judge(annotator, form);
-            return;
-        }
+        if (current.isPresent() && current.get().has(item)) { return current.get().judge(annotator, form); }
         RatingFolder folder = Stream
                 .concat(Stream.of(run), AtomicFiles.childrenIfReadable(run.resolve(AnnotationFolder.ROUNDS)).stream())
                 .map(RatingFolder::new)
                 .filter(each -> each.asked().stream().anyMatch(set -> !set.isEqual() && set.item().id().equals(item)))
                 .findFirst().orElseThrow(() -> Annotations.missing(item));
+        boolean ended = folder.open() == 0 && form.requiredText("state").equals("done");
         try (Annotation other = Annotation.of(folder, notes)) {
-            other.judge(annotator, form);
+            return other.judge(annotator, form).or(() -> Optional.of(Round.late(folder.isComparison())).filter(_ -> ended));
         } catch (ConfigException inUse) {
             throw ApiException.of(503, "the annotation could not be stored: " + inUse.getMessage());
         }
     }
 
-    @Override public synchronized Map<String, Object> undo(String annotator) {
-        return open().orElseThrow(Round::ended).undo(annotator);
+    @Override public synchronized Map<String, Object> undo(String annotator, Optional<String> request) {
+        return open().orElseThrow(Round::ended).undo(annotator, request);
     }
 
     @Override public synchronized void finish(String annotator, Optional<String> round) {

@@ -1,7 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
-import dev.hone.config.io.AtomicFiles;
+
 import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.serve.Json;
@@ -10,10 +10,9 @@ import dev.hone.text.Role;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
 import dev.hone.text.annotation.Judgements;
-import dev.hone.text.data.RowImages;
 
 /**
- * Writes the judgements as rows for training, and as Open-Assistant's message trees. If several people annotated a
+ * Turns judgements into rows for training, and into Open-Assistant's message trees. If several people annotated a
  * record, the majority decides; ties yield no row. Labels of equal answers to one prompt count together, also if the
  * answers are in different records.
  */
@@ -23,51 +22,31 @@ final class TrainingRows {
     /** All labels of an answer, by prompt and text. */
     private final Map<List<Object>, DoubleSummaryStatistics> labels = new HashMap<>();
     private final Set<List<Object>> labelled = new HashSet<>();
-    /** Whether a record has several answers. Otherwise scores are no lists. */
-    private boolean lists;
+    private final boolean lists;
     private final Task task;
     private final int scale;
     private final boolean keepTruncated;
     private final Map<String, AnswerSet> sets;
 
-    private TrainingRows(Task task, AnnotationSettings settings, Map<String, AnswerSet> sets) {
+    private TrainingRows(Task task, AnnotationSettings settings, Map<String, AnswerSet> sets, boolean lists) {
+        this.lists = lists;
         this.sets = sets;
         this.task = task;
-        this.scale = settings.scale();
+        this.scale = settings.highest();
         this.keepTruncated = settings.keepTruncated();
     }
 
     /**
-     * @param sets the tool calls and further columns of some records, by id
-     * @param retired rated records that the page no longer shows
-     * @return the number of rows by file name
+     * The rows of some records, by the names of their files.
+     *
+     * @param lists whether any record has several answers. Otherwise scores are no lists.
      */
-    static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations,
-            Map<String, AnswerSet> sets, List<Item> retired) {
-        TrainingRows rows = new TrainingRows(task, settings, sets);
-        if (task == Task.TREE) {
-            rows.files.putAll(Trees.rows(annotations));
-        } else {
-            Map<Item, List<Judgement>> judged = new LinkedHashMap<>();
-            Stream.concat(retired.stream(), annotations.items().stream())
-                    .forEach(item -> judged.put(item, annotations.done(item.id())));
-            judged.values().removeIf(List::isEmpty);
-            judged.forEach(rows::count);
-            judged.forEach(rows::add);
-        }
-        Map<String, Integer> written = new LinkedHashMap<>();
-        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts",
-                "trees")) {
-            Path file = settings.out().resolve(name + ".jsonl");
-            List<Map<String, Object>> fileRows = rows.files.getOrDefault(name, List.of());
-            if (!fileRows.isEmpty() || Files.exists(file)) {
-                AtomicFiles.replace(file,
-                        fileRows.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
-                                .getBytes(StandardCharsets.UTF_8));
-                written.put(file.getFileName().toString(), fileRows.size());
-            }
-        }
-        return written;
+    static Map<String, List<Map<String, Object>>> of(AnnotationSettings settings, Task task, Map<String, AnswerSet> sets, boolean lists,
+            Map<Item, List<Judgement>> judged) {
+        TrainingRows rows = new TrainingRows(task, settings, sets, lists);
+        judged.forEach(rows::count);
+        judged.forEach(rows::add);
+        return rows.files;
     }
 
     private void row(String file, Object... keysAndValues) {
@@ -90,7 +69,7 @@ final class TrainingRows {
     }
 
     private void count(Item item, List<Judgement> done) {
-        lists |= item.answers().size() > 1;
+        
         for (Judgement each : done) {
             if (each.scores().size() != item.answers().size()) { continue; }
             for (int i = 0; i < each.scores().size(); i++) {

@@ -1,7 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
-import tools.jackson.databind.node.ObjectNode;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
@@ -19,8 +19,10 @@ import dev.hone.serve.openai.ScoringModel;
 import dev.hone.stored.StoredJob;
 import dev.hone.stored.StoredWarnings;
 import dev.hone.train.report.MetricTitle;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Routes for watching the runs in a folder. A request names a run by its place in the list, and never a path: unknown
@@ -104,6 +106,7 @@ public final class Board {
 
     /** The message with which the program ended, or else the last line of the log. */
     private static String error(ListedRun run) {
+        if (log(run).isBlank()) { return RunVerdict.read(run.folder().root()).map(RunVerdict::headline).orElse(""); }
         String log = "\n" + log(run).strip();
         int message = log.lastIndexOf("\nhone");
         return log.substring((message >= 0 ? message : log.lastIndexOf('\n')) + 1);

@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+
 import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
 import dev.hone.serve.Json;
@@ -10,8 +11,9 @@ import tools.jackson.databind.JsonNode;
  * The stages of a pipeline, as its folder describes them.
  *
  * @param secondsLeft the machine's time for the rest; -1 if unknown
+ * @param reached the share of the job that is done; -1 if unknown
  */
-public record JobProgress(List<Stage> stages, double secondsLeft) {
+public record JobProgress(List<Stage> stages, double secondsLeft, double reached) {
     static final String FILE = "progress.json";
 
     /** @param share from 0 to 1; -1 if unknown */
@@ -24,10 +26,10 @@ public record JobProgress(List<Stage> stages, double secondsLeft) {
         return TryParse.json(Json.MAPPER, folder.resolve(FILE)).filter(json -> json.path("stages").isArray())
                 .map(json -> new JobProgress(json.path("stages").valueStream()
                         .map(each -> stage(each.path("name").asString(""), each)).toList(),
-                        json.path("seconds_left").asDouble(-1)))
+                        json.path("seconds_left").asDouble(-1), json.path("share").asDouble(-1)))
                 .or(() -> TryParse.json(Json.MAPPER, folder.resolve(StoredManifest.PIPELINE))
                         .map(json -> new JobProgress(json.path("stages").propertyStream()
-                                .map(each -> stage(each.getKey(), each.getValue())).toList(), -1)))
+                                .map(each -> stage(each.getKey(), each.getValue())).toList(), -1, -1)))
                 .filter(job -> !job.stages.isEmpty());
     }
 
@@ -38,14 +40,13 @@ public record JobProgress(List<Stage> stages, double secondsLeft) {
 
     boolean waits() { return stages.stream().anyMatch(each -> each.state.equals("waiting")); }
 
+    boolean hasFailed() { return stages.stream().anyMatch(each -> each.state.equals("failed")); }
+
     boolean isDone() { return stages.stream().allMatch(Stage::isOver); }
 
-    /** The share of the job that is done: by time if that is known, and otherwise by stages. */
+    /** The share of the job that is done. Without a record of it, the stages count equally. */
     double share() {
-        double spent = stages.stream().mapToDouble(Stage::seconds).sum();
-        return secondsLeft > 0
-                ? spent / (spent + secondsLeft)
-                : stages.stream().mapToDouble(each -> each.isOver() ? 1 : Math.max(0, each.share)).average().orElse(0);
+        return reached >= 0 ? reached : stages.stream().mapToDouble(each -> each.isOver() ? 1 : Math.max(0, each.share)).average().orElse(0);
     }
 
     /** @param current the state of the stage that has begun, because a killed process cannot update its file */

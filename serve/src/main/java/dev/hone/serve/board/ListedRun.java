@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.LockFile;
 import dev.hone.config.io.TryParse;
@@ -179,6 +180,22 @@ final class ListedRun {
                 .filter(model -> AdapterFolder.isAdapter(model) || Files.exists(model.resolve("config.json")));
     }
 
+    /** When the run's records have last changed, in milliseconds since 1970. */
+    long changed() {
+        return Stream.of(folder.manifest(), folder.verdict(), folder.root().resolve(JobProgress.FILE)).mapToLong(file -> file.toFile().lastModified()).max().orElse(0);
+    }
+
+    /** Whether the run has its model, and nothing is left to resume. */
+    synchronized boolean hasResult() {
+        refresh();
+        return model().isPresent() && !isInterrupted();
+    }
+
+    /** Whether the last check or a stage of the run has not come to its end. */
+    private boolean isInterrupted() {
+        return verdict.filter(Verdict::isUnfinished).isPresent() || job().filter(JobProgress::hasFailed).isPresent();
+    }
+
     /**
      * A run that was stopped has an end in its manifest, too, but neither a model nor a later verdict. It can have done all
      * steps, but then it has a checkpoint.
@@ -195,7 +212,8 @@ final class ListedRun {
         Optional<ProcessHandle> process = about.hasEnded() ? Optional.empty() : process();
         boolean fresh = metrics.time().isAfter(Instant.now().minus(FRESH));
         boolean running = process.isPresent() || fresh && !about.hasEnded();
-        String state = started.orElseGet(() -> running ? "running" : isFinished() ? "finished" : "stopped");
+        String state = started.orElseGet(() -> running ? "running" : job().filter(JobProgress::hasFailed).isPresent() ? "failed"
+ : isFinished() && !isInterrupted() ? "finished" : "stopped");
         Map<String, Double> latest = new LinkedHashMap<>();
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         long changed = Math.max(metrics.time().toEpochMilli(), judged.time().toEpochMilli());
@@ -212,6 +230,7 @@ final class ListedRun {
             verdict.flatMap(VerdictView::figure).ifPresent(figure -> run.put("figure", figure));
             run.put("downloads", downloads());
         }
+        if (state.equals("failed")) { run.put("downloads", downloads()); }
         if (about.schema().contains(ClassReport.SCHEMA)) { run.put("kind", "classifier"); }
         process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));
         return run;

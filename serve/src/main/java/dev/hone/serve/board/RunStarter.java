@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -27,6 +28,8 @@ public final class RunStarter {
             "overwrite", "overwrite_output_dir");
     /** The form of a run that the board started, for resuming it. */
     static final String FORM = "run-form.json";
+    /** Marks a run whose process has ended with an error, also for a later board. */
+    private static final String FAILED = ".failed";
 
     private final Path folder;
     private final Path files;
@@ -171,9 +174,20 @@ public final class RunStarter {
             }
             Files.createDirectories(out);
             AtomicFiles.replace(out.resolve(FORM), Json.MAPPER.writeValueAsBytes(form.json()));
-            started.put(out, start(words, out.resolve(RunFinder.LOG)));
+            launch(words, out);
         }
         return Json.object("run", name);
+    }
+
+    private void launch(List<String> words, Path out) throws IOException {
+        Files.deleteIfExists(out.resolve(FAILED));
+        Process process = start(words, out.resolve(RunFinder.LOG));
+        started.put(out, process);
+        var _ = process.onExit().thenRun(() -> { if (hasFailed(process, out)) { AtomicFiles.replace(out.resolve(FAILED), new byte[0]); } });
+    }
+
+    private static boolean hasFailed(Process ended, Path out) {
+        return ended.exitValue() != 0 && !JavaProcess.wasStopped(ended, out.resolve(RunFinder.LOG));
     }
 
     /** Starts {@code hone} with these arguments in a process with the same JVM options as this one. */
@@ -212,14 +226,14 @@ public final class RunStarter {
 
     private Map<String, Object> resume(ListedRun run) throws IOException {
         synchronized (started) {
-            if (!controls(run) || process(run).isPresent() || run.model().isPresent()) {
+            if (!controls(run) || process(run).isPresent() || run.hasResult() && state(run).isEmpty()) {
                 throw ApiException.badField("run", "the run '" + run.id() + "' cannot be resumed here: expected a run"
                         + " that the board started, and that is neither running nor finished");
             }
             JsonNode form = JsonNodes.object(form(run).orElseThrow().json()).put("name", run.id());
             List<String> words = words(Fields.of(form, ""));
             if (method(words.getFirst()).reader().get().knows("resume")) { words.add("--resume=true"); }
-            started.put(run.folder().root(), start(words, run.folder().root().resolve(RunFinder.LOG)));
+            launch(words, run.folder().root());
         }
         return Json.object("run", run.id());
     }
@@ -229,18 +243,15 @@ public final class RunStarter {
         if (!stopping.isEmpty() && process(run).filter(stopping::contains).isPresent()) {
             return Optional.of("stopping");
         }
-        return Optional.ofNullable(started.get(run.folder().root())).flatMap(process -> {
-            if (run.model().isPresent() && !process.isAlive()) { return Optional.empty(); }
-            if (process.isAlive()) {
-                return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation()
-                        || run.job().isPresent()
-                                ? "running"
-                                : "starting");
-            }
-            if (JavaProcess.wasStopped(process, run.folder().root().resolve(RunFinder.LOG))) {
-                return Optional.of("stopped");
-            }
-            return process.exitValue() == 0 ? Optional.empty() : Optional.of("failed");
-        });
+        Path out = run.folder().root();
+        Process process = started.get(out);
+        if (process == null) { // a command in a terminal may have continued the run since
+            long failed = out.resolve(FAILED).toFile().lastModified();
+            return Optional.of("failed").filter(_ -> failed > run.changed() && run.process().isEmpty());
+        }
+        if (process.isAlive()) {
+            return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation() || run.job().isPresent() ? "running" : "starting");
+        }
+        return hasFailed(process, out) ? Optional.of("failed") : Optional.of("stopped").filter(_ -> process.exitValue() != 0 && !run.hasResult());
     }
 }

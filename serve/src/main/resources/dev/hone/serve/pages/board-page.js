@@ -1,5 +1,5 @@
 import { Board } from './board.js';
-import { ask } from './dom.js';
+import { ask } from './client.js';
 import { showRatings } from './ratings.js';
 import { StartForm } from './start.js';
 
@@ -59,4 +59,4 @@ const board = new Board($('board'), {
 const named = new URLSearchParams(location.search).get('run');
 if (named) { board.expect(named); }
 $('switch').onclick = () => show($('board').hidden ? 'board' : 'ratings');
-$('start').onclick = () => form.open();
+$('start').onclick = () => form.open().catch(failure => board.say(failure.message));

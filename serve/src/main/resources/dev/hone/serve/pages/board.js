@@ -1,6 +1,7 @@
 // The list of runs with their curves, completions, settings and logs. It is the whole of the board, and the jobs of the chat page.
 import { Chart, groups } from './curves.js';
-import { ask, make, short } from './dom.js';
+import { ask } from './client.js';
+import { make, short } from './dom.js';
 import { position, stageList, timeLeft } from './stages.js';
 import { comparedAnswers, verdictParts } from './verdict.js';
 
@@ -111,7 +112,7 @@ export class Board {
       if (!document.hidden && this.main.offsetParent !== null) { await this.refresh(); }
       this.say('');
     } catch (failure) {
-      this.say(failure instanceof TypeError ? 'The server does not answer. The page goes on as soon as it does.' : failure.message);
+      this.say(failure.passes ? `${failure.message} The page then goes on by itself.` : failure.message);
     }
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.poll(), PAUSE);

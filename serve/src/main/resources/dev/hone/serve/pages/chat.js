@@ -1,69 +1,84 @@
 // The chat page. Text of people and models is set as text, except for what markdown.js renders.
 import { Board } from './board.js';
-import { ask, make, requireSuccess } from './dom.js';
+import { ChatState } from './chat-state.js';
+import { ask, post, request, UNREACHABLE } from './client.js';
+import { make } from './dom.js';
+import { exact } from './exact.js';
 import { markdown } from './markdown.js';
 
 const $ = id => document.getElementById(id);
-const KEPT = 'hone-rows';
-const CONVERSATION = 'hone-chat' + location.search;
-const CHATS = 'hone-chats';
 const CONTROLS = ['system', 'temperature', 'tokens', 'seed'];
 const CUT = { length: 'Cut off at the length limit.', stopped: 'Stopped before its end.' };
 /** A file with more bytes is sent as a JPEG of at most this many pixels on a side, to fit the request limit. */
 const LARGE = { bytes: 2e6, side: 2048 };
-let chatId;
+
 let attached = [];
-let models = [];
-/** The models that take pictures. */
-let seeing = [];
+/** What the server says about each model that writes text, by its name. */
+let models;
+let state;
 let columns = [];
 let running = [];
-let rows = JSON.parse(localStorage.getItem(KEPT) ?? '[]');
+/** The elements into which a turn is written. */
+const parts = new WeakMap();
 
 function status(text) { $('status').textContent = text; }
 
-/** A model and its conversation: turns have role, content, images, thoughts, tokens and perhaps failed or cut. */
+/** Changes the state, and draws it. */
+function change(action) {
+  action();
+  CONTROLS.forEach(id => { $(id).value = state.controls[id]; });
+  $('question').value = state.question;
+  $('compare').checked = state.columns.length > 1;
+  columns = state.columns.map(column => new Column(column));
+  $('columns').replaceChildren(...columns.map(column => column.element));
+  columns.forEach(column => column.show());
+  show();
+}
+
+/** The view of a model and its conversation. */
 class Column {
-  constructor(model, turns = []) {
-    this.turns = turns;
-    this.choice = make('select', { 'aria-label': 'Model', onchange: () => { this.show(); show(); } },
-      ...models.map(name => make('option', { textContent: name, value: name })));
-    this.choice.value = model;
+  constructor(data) {
+    this.data = data;
+    this.choice = make('select', { 'aria-label': 'Model', onchange: () => { data.model = this.choice.value; this.show(); show(); } },
+      ...state.models.map(name => make('option', { textContent: name, value: name })));
+    this.choice.value = data.model;
     this.list = make('div', { className: 'turns', role: 'group', 'aria-label': 'Conversation', tabIndex: 0 });
     this.element = make('section', { className: 'column' }, this.choice, this.list);
-    this.show();
   }
+
+  get turns() { return this.data.turns; }
 
   show() {
     this.list.replaceChildren(...this.turns.map((turn, index) => this.shown(turn, index)));
-    if (!this.turns.length && models.length) {
-      this.list.append(make('p', { className: 'welcome' }, 'Send a message to ', make('b', { textContent: this.choice.value }), '.'));
+    if (!this.turns.length && models.size) {
+      this.list.append(make('p', { className: 'welcome' }, 'Send a message to ', make('b', { textContent: this.data.model }), '.'));
     }
     this.list.scrollTop = this.list.scrollHeight;
   }
 
   shown(turn, index) {
     const user = turn.role === 'user';
-    const who = make('div', { className: 'who' }, make('span', { textContent: user ? 'You' : 'Model' }));
+    const who = make('div', { className: 'who' }, make('span', { className: 'author', textContent: user ? 'You' : author(turn) }));
     const words = make('div', { className: 'words', dir: 'auto' });
     if (!running.length) {
       who.append(make('button', { textContent: 'Edit', onclick: () => this.edit(turn, index, words) }));
       who.append(make('button', { textContent: 'Copy', onclick: () => copy(turn.content, words) }));
       if (!user && index === this.turns.length - 1) {
-        who.append(make('button', { textContent: 'Regenerate', onclick: () => { this.turns.pop(); answer([this]); } }));
+        who.append(make('button', { textContent: 'Regenerate', onclick: () => { state.dropReply(this.data); answer([this]); } }));
       }
-      if (turn.cut && turn.content && index === this.turns.length - 1) {
+      if (state.canContinue(this.data) && index === this.turns.length - 1) {
         who.append(make('button', { textContent: 'Continue', onclick: () => answer([this]) }));
       }
-      if (!user && turn.content && this.turns.slice(0, index + 1).every(each => !each.failed && !each.cut)) {
-        who.append(make('button', { textContent: 'Save as data', onclick: () => save({ messages: this.messages(index + 1) }) }));
+      const row = state.conversation(this.data, index);
+      if (row) {
+        who.append(make('button', { textContent: 'Save as data', onclick: () => { state.save(row); show(); } }));
       }
     }
     const element = make('article', { className: 'turn ' + turn.role, 'aria-label': user ? 'Your message' : 'Reply' }, who);
-    turn.parts = { thoughts: make('div', { className: 'thoughts', dir: 'auto' }), words };
+    parts.set(turn, { thoughts: make('div', { className: 'thoughts', dir: 'auto' }), words });
     this.fill(turn);
-    element.append(turn.parts.thoughts, words);
-    if (turn.cut) {
+    element.append(parts.get(turn).thoughts, words);
+    if (turn.cut && !running.length && (turn.content || !turn.failed)) {
       element.append(make('div', { className: 'cut', textContent: CUT[turn.cut] + ' Continue or edit this reply to use it as training data.' }));
     }
     if (turn.failed) { element.append(make('div', { className: 'failed', textContent: turn.failed })); }
@@ -71,29 +86,25 @@ class Column {
   }
 
   fill(turn) {
-    const { thoughts, words } = turn.parts;
+    const { thoughts, words } = parts.get(turn);
     thoughts.textContent = turn.thoughts ?? '';
     thoughts.hidden = !turn.thoughts;
     const coloured = $('probabilities').checked && turn.tokens?.length > 0;
-    const rendered = turn.role === 'assistant' && !coloured;
+    const rendered = turn.role === 'assistant' && !coloured && state.columns.length < 2; // a vote needs the exact text
     words.classList.toggle('markdown', rendered);
     words.replaceChildren(...(turn.images ?? []).map(src => make('img', { src, alt: 'Your picture' })),
-      ...(coloured ? spans(turn.tokens) : rendered ? markdown(turn.content) : [turn.content]));
+      ...(coloured ? spans(turn.tokens) : rendered ? markdown(turn.content) : exact(turn.content)));
   }
 
   /** Changes a turn. A changed question is asked again, a changed reply stays as it is written. */
   edit(turn, index, words) {
     const field = make('textarea', { value: turn.content, dir: 'auto', rows: Math.min(12, turn.content.split('\n').length + 1), 'aria-label': 'Changed text' });
     const done = () => {
-      const text = field.value;
       if (turn.role === 'user') {
-        columns.forEach(column => {
-          column.turns.length = Math.min(column.turns.length, index);
-          column.turns.push({ role: 'user', content: text, images: turn.images });
-        });
+        state.askAgain(index, field.value);
         answer(columns);
       } else {
-        Object.assign(turn, { content: text, tokens: [], cut: text === turn.content ? turn.cut : undefined });
+        state.rewrite(turn, field.value);
         this.shownAgain(index);
         show();
       }
@@ -108,19 +119,9 @@ class Column {
     this.show();
     this.list.children[index].querySelector('button')?.focus();
   }
-
-  messages(length = this.turns.length) {
-    const system = $('system').value.trim();
-    return [...(system ? [{ role: 'system', content: system }] : []),
-      ...this.turns.slice(0, length).map(message)];
-  }
 }
 
-/** A turn in OpenAI's form, which Hone also reads as training data. */
-function message({ role, content, images = [] }) {
-  const parts = images.map(url => ({ type: 'image_url', image_url: { url } }));
-  return { role, content: parts.length ? [...parts, ...(content ? [{ type: 'text', text: content }] : [])] : content };
-}
+const author = ({ model = 'Model', bestOf, edited }) => model + (bestOf > 1 ? `, best of ${bestOf}` : '') + (edited ? ', edited by you' : '');
 
 async function dataUrl(file) {
   const picture = await createImageBitmap(file); // also refuses other files
@@ -184,64 +185,13 @@ async function copy(text, element) {
   }
 }
 
-function conversation() {
-  return { id: chatId, columns: columns.map(column => ({ model: column.choice.value, turns: column.turns })),
-    controls: Object.fromEntries(CONTROLS.map(id => [id, $(id).value])) };
-}
-
-function restore(state) {
-  Object.entries(state.controls ?? {}).forEach(([id, value]) => { $(id).value = value; });
-  chatId = state.id ?? Date.now();
-  columns = state.columns.map(({ model, turns }) => new Column(models.includes(model) ? model : models[0], turns));
-  $('compare').checked = columns.length > 1;
-  arrange();
-}
-
-const serialised = (state, omitted) => JSON.stringify(state, (key, value) => omitted.includes(key) && typeof value === 'object' ? undefined : value);
-const otherChats = () => JSON.parse(localStorage.getItem(CHATS) ?? '[]').filter(chat => chat.id !== chatId);
-
-/** Stores this chat among the earlier ones, unless it is empty, and lists the others by their first message. */
-function listChats() {
-  const others = otherChats();
-  const begun = columns[0].turns.length > 0;
-  try {
-    localStorage.setItem(CHATS, serialised(begun ? [conversation(), ...others] : others, ['parts', 'tokens']));
-  } catch { status('This browser has no room for this chat in its list: delete earlier chats.'); }
-  $('chats').replaceChildren(make('option', { value: '', textContent: 'Earlier chats' }), ...others.map(chat =>
-    make('option', { value: chat.id, textContent: chat.columns[0].turns[0].content.slice(0, 60) || 'Picture' })));
-  $('chats').hidden = !others.length;
-  $('chats').disabled = running.length > 0;
-  $('delete').hidden = !begun;
-}
-
-/** Keeps the conversation for a reload. If the browser has too little room, it keeps it without probabilities. */
-function keep() {
-  listChats();
-  for (const omitted of [['parts'], ['parts', 'tokens']]) {
-    try {
-      sessionStorage.setItem(CONVERSATION, serialised(conversation(), omitted));
-      return;
-    } catch { /* no room */ }
-  }
-  status('This browser has no room to keep the conversation: a reload would lose it.');
-}
-
 /** 0 for improbable tokens, 4 for near certain ones. */
 function level(logprob) { return [0.05, 0.25, 0.6, 0.9].filter(limit => Math.exp(logprob) >= limit).length; }
-
-function save(row) {
-  rows.push(row);
-  show();
-  try {
-    localStorage.setItem(KEPT, JSON.stringify(rows));
-    status('Saved: ' + (row.chosen ? 'a pair for hone dpo' : 'a conversation for hone sft') + '.');
-  } catch { status('This browser has no room to keep the row: download the data before you leave this page.'); }
-}
 
 /** Rows of both kinds have files of their own, since a training reads one kind. */
 function download() {
   for (const [name, kind] of [['conversations.jsonl', row => row.messages], ['pairs.jsonl', row => row.chosen]]) {
-    const own = rows.filter(kind);
+    const own = state.rows.filter(kind);
     if (!own.length) { continue; }
     const file = URL.createObjectURL(new Blob([own.map(row => JSON.stringify(row) + '\n').join('')], { type: 'application/jsonl' }));
     make('a', { href: file, download: name }).click();
@@ -249,32 +199,35 @@ function download() {
   }
 }
 
-/** Shows what can be done now. */
+const textOf = ({ content }) => typeof content === 'string' ? content : content.find(part => part.text)?.text ?? 'Picture';
+
+/** Shows what can be done now, and keeps the chat. */
 function show() {
+  state.keep();
   const busy = running.length > 0;
+  const { rows, otherChats } = state;
   $('send').hidden = busy;
   $('stop').hidden = !busy;
-  $('attach').hidden = !columns.some(column => seeing.includes(column.choice.value));
+  $('attach').hidden = !state.columns.some(column => models.get(column.model)?.images);
   $('download').disabled = !rows.length;
   $('download').textContent = rows.length ? `Download data (${rows.length})` : 'Download data';
-  const replies = columns.map(column => column.turns.at(-1));
-  // a pair has one prompt: both replies must follow the same turns
-  const prompts = columns.map(column => JSON.stringify(column.messages(column.turns.length - 1)));
-  $('verdict').hidden = busy || columns.length < 2 || !replies.every(turn => turn?.role === 'assistant' && !turn.failed)
-    || replies[0].content === replies[1].content || prompts[0] !== prompts[1];
-  $('left').disabled = Boolean(replies[0]?.cut);
-  $('right').disabled = Boolean(replies[1]?.cut);
+  $('saved').hidden = !rows.length;
+  $('rows').replaceChildren(...rows.map(row => make('li', {},
+    make('span', { dir: 'auto', textContent: `${row.chosen ? 'Pair' : 'Conversation'}: ${textOf((row.chosen ?? row.messages).at(-1)).slice(0, 80)}` }),
+    make('button', { textContent: 'Remove', onclick: () => { state.remove(row); show(); } }))));
+  $('chats').replaceChildren(make('option', { value: '', textContent: 'Earlier chats' }), ...otherChats.map(chat =>
+    make('option', { value: chat.id, textContent: chat.columns[0].turns[0].content.slice(0, 60) || 'Picture' })));
+  $('chats').hidden = !otherChats.length;
+  $('chats').disabled = $('compare').disabled = busy;
+  $('delete').disabled = busy || !state.hasBegun;
+  $('undo').disabled = busy || !state.canUndo;
+  $('verdict').hidden = busy || !state.prompt;
+  [$('left').disabled, $('right').disabled] = [0, 1].map(side => Boolean(state.columns[side]?.turns.at(-1)?.cut));
   $('legend').hidden = !$('probabilities').checked;
-  keep();
 }
 
 function prefer(better) {
-  const chosen = columns[better];
-  const rejected = columns[1 - better];
-  const row = { prompt: chosen.messages(chosen.turns.length - 1), chosen: [chosen.messages().at(-1)], rejected: [rejected.messages().at(-1)] };
-  rejected.turns = chosen.turns.map(turn => ({ ...turn })); // both go on from the better reply
-  rejected.show();
-  save(row);
+  change(() => state.prefer(better));
   $('question').focus();
 }
 
@@ -297,24 +250,18 @@ async function answer(which) {
 
 /** Streams a reply into a column, or continues its last reply; gives the number of its tokens. */
 async function reply(column, abort) {
-  const messages = column.messages();
-  const continues = column.turns.at(-1).role === 'assistant';
-  const turn = continues ? column.turns.pop() : { role: 'assistant', content: '', thoughts: '' };
-  Object.assign(turn, { tokens: turn.tokens ?? [], cut: undefined, failed: undefined });
+  const { turn, messages, continues } = state.beginReply(column.data);
+  turn.bestOf = models.get(turn.model).best_of;
   const coloured = !turn.content || turn.tokens.length > 0;
-  column.turns.push(turn);
   column.show();
-  turn.cut = 'stopped'; // until the server reports the end, so that a reload keeps the mark
   let count = 0;
-  const body = { model: column.choice.value, messages, stream: true, stream_options: { include_usage: true }, logprobs: true, top_logprobs: 5,
+  const body = { model: turn.model, messages, stream: true, stream_options: { include_usage: true }, logprobs: true, top_logprobs: 5,
     continue_final_message: continues };
   for (const [field, id] of [['temperature', 'temperature'], ['max_tokens', 'tokens'], ['seed', 'seed']]) {
     if ($(id).value !== '') { body[field] = Number($(id).value); }
   }
   try {
-    const response = await fetch('v1/chat/completions',
-      { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal: abort.signal });
-    await requireSuccess(response);
+    const response = await request('v1/chat/completions', { ...post(body), signal: abort.signal });
     for await (const event of events(response.body)) {
       if (event.error) { throw new Error(event.error.message); }
       const choice = event.choices[0];
@@ -328,7 +275,7 @@ async function reply(column, abort) {
       column.list.scrollTop = column.list.scrollHeight;
     }
   } catch (failure) {
-    if (failure.name !== 'AbortError') { Object.assign(turn, { failed: failure.message, cut: undefined }); }
+    if (failure.name !== 'AbortError') { turn.failed = failure instanceof TypeError ? UNREACHABLE : failure.message; }
   }
   return count;
 }
@@ -345,25 +292,11 @@ async function* events(stream) {
   }
 }
 
-function arrange() {
-  const two = $('compare').checked;
-  if (two && columns.length === 1) {
-    const other = models.find(name => name !== columns[0].choice.value) ?? models[0];
-    columns.push(new Column(other, columns[0].turns.filter(turn => turn.role === 'user' || !turn.failed).map(turn => ({ ...turn }))));
-  } else if (!two) { columns.length = 1; }
-  $('columns').replaceChildren(...columns.map(column => column.element));
-  show();
-}
-
 $('ask').onsubmit = event => {
   event.preventDefault();
-  const text = $('question').value.trim();
-  if (!text && !attached.length || running.length || !models.length) { return; }
+  if (!state || !state.question.trim() && !attached.length || running.length || !models.size) { return; }
+  state.send(attached);
   $('question').value = '';
-  columns.forEach(column => {
-    if (column.turns.at(-1)?.failed) { column.turns.length -= 2; }
-    column.turns.push({ role: 'user', content: text, images: attached });
-  });
   showAttached([]);
   answer(columns);
 };
@@ -382,42 +315,48 @@ $('question').onkeydown = event => {
 };
 document.onkeydown = event => { if (event.key === 'Escape') { $('stop').onclick(); } };
 $('stop').onclick = () => running.forEach(abort => abort.abort());
-$('chats').onchange = () => restore(otherChats().find(chat => String(chat.id) === $('chats').value) ?? conversation());
+const early = {}; // what is entered before the models are known
+$('question').oninput = () => { if (state) { state.question = $('question').value; } };
+CONTROLS.forEach(id => { $(id).oninput = () => { (state?.controls ?? early)[id] = $(id).value; }; });
+$('chats').onchange = () => change(() => state.switchTo(state.otherChats.find(chat => String(chat.id) === $('chats').value)));
 $('clear').onclick = () => {
-  keep();
-  chatId = Date.now();
-  $('delete').onclick();
-};
-$('delete').onclick = () => {
   $('stop').onclick();
-  columns.forEach(column => { column.turns = []; column.show(); });
-  show();
+  change(() => state.switchTo());
   status('');
 };
-$('compare').onchange = arrange;
+$('delete').onclick = () => {
+  change(() => state.deleteChat());
+  status('The chat is deleted. Undo brings it back.');
+};
+$('undo').onclick = () => change(() => { status(''); state.undo(); });
+$('compare').onchange = () => change(() => state.compare($('compare').checked));
+addEventListener('storage', event => { if (state && event.key === 'hone-rows') { show(); } });
 $('probabilities').onchange = () => {
   columns.forEach(column => column.show());
   show();
 };
-addEventListener('pagehide', () => { if (columns.length) { keep(); } });
+addEventListener('pagehide', () => { state?.keep(); });
 $('download').onclick = download;
 $('left').onclick = () => prefer(0);
 $('right').onclick = () => prefer(1);
 
 try {
   const { data } = await ask('v1/models');
-  models = data.filter(model => model.task !== 'score').map(model => model.id);
-  seeing = data.filter(model => model.images).map(model => model.id);
+  models = new Map(data.filter(model => model.task !== 'score').map(model => [model.id, model]));
 } catch (failure) {
-  status(`The server does not say which models it has: ${failure.message}. Reload this page to try again.`);
+  status(`The list of models is missing. ${failure.message} Then reload this page.`);
   throw failure;
 }
-const kept = JSON.parse(sessionStorage.getItem(CONVERSATION) ?? 'null');
-const wanted = new URLSearchParams(location.search).getAll('model').slice(0, 2).map(model => ({ model }));
 $('back').hidden = location.pathname.endsWith('/');
-$('send').disabled = !models.length;
-if (!models.length) { status('This server has no model that writes text.'); }
-restore(kept ?? { columns: wanted.length ? wanted : [{}] });
+$('send').disabled = !models.size;
+if (!models.size) { status('This server has no model that writes text.'); }
+const typed = $('question').value;
+state = new ChatState({ shared: localStorage, own: sessionStorage, key: 'hone-chat' + location.search, models: [...models.keys()], say: status });
+change(() => {
+  state.open(new URLSearchParams(location.search).getAll('model').slice(0, 2));
+  state.question = typed || state.question;
+  state.controls = { ...state.controls, ...early };
+});
 
 /** The jobs of OpenAI's interface, by their runs on the board. */
 async function jobs() {
@@ -455,4 +394,4 @@ $('pages').onkeydown = event => {
     $('pages').querySelector('[aria-selected=true]').focus();
   }
 };
-$('pages').hidden = !(await fetch('v1/fine_tuning/jobs?limit=1')).ok;
+$('pages').hidden = !await ask('v1/fine_tuning/jobs?limit=1').catch(() => undefined);

@@ -1,5 +1,6 @@
 // The first rows of the form's data, with a list of the columns for each role.
-import { ask, make } from "./dom.js";
+import { ask } from "./client.js";
+import { make } from "./dom.js";
 
 const asColumns = (roles) => ({
   columns: Object.entries(roles)

@@ -1,5 +1,7 @@
 // Text of people and models is only ever set as text, never as HTML.
 
+import { login } from './client.js';
+
 /** Creates an element. Properties beginning with aria or data, and role, become attributes. */
 export function make(tag, properties = {}, ...children) {
   const element = document.createElement(tag);
@@ -14,32 +16,19 @@ export function make(tag, properties = {}, ...children) {
   return element;
 }
 
-/** An error response of the server. */
-export class Refused extends Error {
-  constructor(status, { message, param }) {
-    super(message);
-    this.status = status;
-    this.param = param;
-  }
-}
+const relogin = make('p', { id: 'relogin', role: 'alert', hidden: true }, 'Your login has ended. ',
+  make('a', { href: './', target: '_blank', textContent: 'Log in again' }), '; then this page goes on.');
+login.ended = ended => {
+  relogin.hidden = !ended;
+  if (ended) { (document.querySelector('dialog[open]') ?? document.body).prepend(relogin); }
+};
 
-/** Sends a request with JSON or a file. Without a body it is a GET. */
-export async function ask(path, body) {
-  const [type, content] = body instanceof Blob ? ['application/octet-stream', body] : ['application/json', JSON.stringify(body)];
-  const response = await fetch(path, body === undefined ? {}
-    : { method: 'POST', headers: { 'Content-Type': type }, body: content });
-  await requireSuccess(response);
-  return response.json();
-}
-
-/** Throws the server's refusal. An error page of a proxy is no refusal, so its failure has no status. */
-export async function requireSuccess(response) {
-  if (response.ok) { return; }
-  const { error } = await response.json().catch(() => ({}));
-  if (error?.message) { throw new Refused(response.status, error); }
-  throw new Error(response.status === 413 ? 'A proxy refuses a request of this size. In nginx, raise client_max_body_size.'
-    : `A proxy answers with status ${response.status}. Check that the server is running.`);
-}
+// The second click of a double click would act on whatever the first one has brought to its place.
+addEventListener('click', event => {
+  if (event.detail < 2 || !event.target.closest('button, .answer')) { return; }
+  event.preventDefault();
+  event.stopPropagation();
+}, { capture: true });
 
 /** A message for a page, where settings are fields and no flags. */
 export const withoutFlags = text => text.replace(/(?<=^|\s)--(?=[a-z])/g, '');

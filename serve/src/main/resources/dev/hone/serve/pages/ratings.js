@@ -1,5 +1,6 @@
 // The board's view of a recorder's folder: the share of good ratings for each version, and whether versions differ.
-import { ask, make } from "./dom.js";
+import { ask } from "./client.js";
+import { make } from "./dom.js";
 
 const percent = (share) => `${100 * share}%`;
 

@@ -1,15 +1,11 @@
 // The form that starts a run. The server checks each change and returns the equivalent command line and the plan.
+import { ask } from './client.js';
 import { COLUMN_KEYS, ColumnChoice } from './columns.js';
-import { ask, make, withoutFlags } from './dom.js';
+import { make, withoutFlags } from './dom.js';
+import { FormState, settingsOf } from './form-state.js';
 
-/** Settings that most runs of a method have, in this order; all others can be added. */
-const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
-const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'],
-  annotate: ['model', 'before', 'data', 'max_new_tokens'],
-  rlhf: ['model', 'prompts', 'rater', 'ratings', 'rounds', 'preferences', 'demonstrations', 'reward_model'] };
-const REQUIRED = ['model', 'data'];
 const UPLOADED = ['data', 'preferences', 'demonstrations', 'prompts'];
-const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
+
 /** The list of the server from which a setting can be picked. */
 const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', reward_base: 'models',
   reward_model: 'models', rater: 'raters',
@@ -30,25 +26,19 @@ export class StartForm {
   constructor(dialog, started) {
     this.dialog = dialog;
     this.started = started;
-    this.values = {};
-    this.schema = { properties: {} }; // the user can type before the method's settings arrive
+    this.state = new FormState({ ask, further: () => this.columns.settings(), changed: () => this.showCheck() });
   }
 
   /** Opens the form; about is a run whose settings are filled in. Without it, the last entries stay. */
   async open(about) {
     this.methods ??= await ask('board/methods');
     this.files = { ...await ask('board/files'), raters: ['people'] };
-    const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'train'];
-    if (about) { this.values = { ...about.form?.settings }; }
-    for (let i = 0; i < words.length; i++) {
-      const [, key, given] = words[i].match(/^--([\w-]+)(?:=(.*))?$/s) ?? [];
-      if (!key) { continue; }
-      const list = given === undefined ? [] : [given];
-      while (given === undefined && i + 1 < words.length && !words[i + 1].startsWith('--')) { list.push(words[++i]); }
-      this.values[key.replaceAll('-', '_')] = list.length ? list.join(',') : 'true';
-    }
-    OWN.forEach(key => delete this.values[key]);
-    this.build(this.methods.some(each => each.name === method) ? method : 'train');
+    if (about || !this.method) {
+      const [named, ...words] = about?.form ? [about.form.method] : about?.command ?? [];
+      const method = this.methods.some(each => each.name === named) ? named : 'train';
+      this.state.fill(method, { ...about?.form?.settings, ...settingsOf(words) });
+      this.build(method);
+    } else { this.fields(); }
     this.dialog.showModal();
   }
 
@@ -57,8 +47,8 @@ export class StartForm {
       .map(each => make('option', { value: each.name, textContent: `${each.name}: ${each.summary}` })));
     this.method = make('select', { onchange: () => this.fields() }, group('Usual', true), group('Single methods, with fixed defaults', false));
     this.method.value = method;
-    this.name = make('input', { type: 'text', required: true, value: `${method}-${new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-')}`,
-      oninput: () => this.check() });
+    this.name = make('input', { type: 'text', required: true, oninput: () => { this.isNamed = true; this.check(); } });
+    this.isNamed = false;
     this.settings = make('div', { className: 'pair' });
     this.columns = new ColumnChoice(() => this.check());
     this.plan = make('section', { className: 'plan', 'aria-label': 'Plan', 'aria-live': 'polite', hidden: true });
@@ -90,39 +80,28 @@ export class StartForm {
     }
   }
 
-  /** The schema of a setting. In a pipeline, the name of a stage can precede it. */
-  property(key = '') {
-    const { properties, stages } = this.schema;
-    const name = stages ? key.replace(/^[\w-]+\./, '') : key;
-    return Object.hasOwn(properties, name) && !OWN.has(name) ? properties[name] : undefined;
-  }
-
   /** Adds the setting that is typed as "threads" or "--threads 2". An unknown one keeps the run from starting. */
   add() {
     const [, name, value] = this.more.value.trim().match(/^-*([^\s=]*)[\s=]*(.*)$/);
     const key = name.replace(/-(?!.*\.)/g, '_');
-    this.more.setCustomValidity(!key || this.property(key) ? '' : `The form has no setting ${key} for ${this.method.value}. Choose one from the list.`);
-    if (!this.property(key)) { return; }
+    this.more.setCustomValidity(!key || this.state.property(key) ? '' : `The form has no setting ${key} for ${this.method.value}. Choose one from the list.`);
+    if (!this.state.property(key)) { return; }
     this.more.value = '';
     const input = this.field(key).querySelector('[aria-describedby]');
     input.focus();
-    if (value) {
-      this.values[key] = input.value = value;
-      this.check();
-    }
+    input.value = this.state.values[key] ?? '';
+    if (value) { this.state.values[key] = input.value = value; }
+    this.check();
   }
 
   async fields() {
-    const method = this.method.value;
-    const schema = await ask('board/methods/' + encodeURIComponent(method));
-    if (method !== this.method.value) { return; } // the answer for an earlier choice can arrive last
-    this.schema = schema;
-    const properties = this.schema.properties;
-    const aliases = Object.keys(properties).filter(key => properties[key].$ref);
-    this.known.replaceChildren(...Object.keys(properties).filter(key => !OWN.has(key) && !aliases.includes(key))
-      .map(key => make('option', { value: key, textContent: properties[key].description })));
+    const { state } = this;
+    if (!this.isNamed) { this.name.value = `${this.method.value}-${new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-')}`; }
+    this.go.disabled = true;
+    if (!await state.choose(this.method.value).catch(failure => this.report(failure))) { return; }
+    this.known.replaceChildren(...state.offered.map(key => make('option', { value: key, textContent: state.property(key).description })));
     this.settings.replaceChildren();
-    [...new Set([...USUAL_OF[this.method.value] ?? USUAL, ...Object.keys(this.values)])].filter(key => this.property(key)).forEach(key => this.field(key));
+    state.keys.forEach(key => this.field(key));
     this.check();
   }
 
@@ -130,14 +109,15 @@ export class StartForm {
   field(key) {
     const there = this.settings.querySelector(`[data-key="${CSS.escape(key)}"]`);
     if (there) { return there; }
-    const { description, type, enum: constants, default: usual } = this.property(key);
+    this.state.add(key);
+    const { description, type, enum: constants, default: usual } = this.state.property(key);
     const shown = this.method.value === 'train' || usual === undefined || Array.isArray(usual) && !usual.length ? '' : String(usual);
     const options = constants ?? (type === 'boolean' ? ['true', 'false'] : undefined);
-    const change = event => { this.values[key] = event.target.value; this.check(); };
+    const change = event => { this.state.values[key] = event.target.value; this.check(); };
     const input = options ? make('select', { onchange: change }, make('option', { value: '', textContent: shown || 'automatic' }),
       ...options.filter(each => String(each) !== shown).map(each => make('option', { value: each, textContent: each })))
-      : make('input', { type: 'text', placeholder: shown, required: REQUIRED.includes(key), oninput: change });
-    input.value = this.values[key] ?? '';
+      : make('input', { type: 'text', placeholder: shown,  oninput: change });
+    input.value = this.state.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
     const [title = key, about = description] = TITLES[key] ?? [];
@@ -152,10 +132,12 @@ export class StartForm {
     const file = make('input', { type: 'file', 'aria-label': key === 'data' ? 'Upload a file' : `Upload ${key}`, onchange: async () => {
       const [chosen] = file.files;
       if (!chosen) { return; }
-      try {
-        input.value = (await ask('board/data?name=' + encodeURIComponent(chosen.name), chosen)).file;
-        input.dispatchEvent(new Event('input'));
-      } catch (failure) { this.report({ message: failure.message, param: key }); }
+      input.value = '';
+      const failure = await this.state.upload(key, chosen).catch(failure => failure);
+      file.value = ''; // the same name can be chosen again, after a correction
+      input.value = this.state.values[key];
+      if (failure) { return this.report({ message: failure.message, param: key }); }
+      input.dispatchEvent(new Event('input'));
     } });
     return file;
   }
@@ -163,11 +145,11 @@ export class StartForm {
   /** Shows a mistake below its field. Without a mistake, removes the last one. */
   report({ message = '', param } = {}) {
     const input = param === 'name' ? this.name
-      : param && this.property(param) && this.field(param).querySelector('[aria-describedby]');
+      : param && this.state.property(param) && this.field(param).querySelector('[aria-describedby]');
     this.dialog.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     if (input) { input.setAttribute('aria-invalid', 'true'); }
     (input || this.plan).after(this.mistake);
-    this.mistake.textContent = withoutFlags(message.replace(`${input?.value}, `, ''));
+    this.mistake.textContent = withoutFlags(message.replace(`found ${input?.value}, expected`, 'expected'));
     this.needed.textContent = message ? `Check ${input ? param : 'the settings'}` : '';
   }
 
@@ -187,44 +169,29 @@ export class StartForm {
     return [list];
   }
 
-  /** The fields that have a value. */
-  filled() {
-    return Object.fromEntries([...this.settings.children].map(label => label.dataset.key).filter(key => this.values[key]).map(key => [key, this.values[key]]));
-  }
-
-  form() { return { method: this.method.value, name: this.name.value, settings: { ...this.filled(), ...this.columns.settings() } }; }
-
   /** Shows the rows, and then the plan or what is wrong, after a short pause in typing. */
   check() {
+    const { state } = this;
     clearTimeout(this.timer);
-    const missing = [...this.settings.querySelectorAll(':invalid')].map(input => input.closest('label').dataset.key);
-    if (this.method.value === 'rlhf' && !this.values.preferences && !this.values.prompts) { missing.push('preferences or prompts'); }
-    if (this.method.value === 'annotate' && !this.values.before) { missing.push('before'); }
-    this.go.disabled = true;
-    this.plan.classList.add('stale');
-    if (missing.length) {
-      this.report();
-      this.needed.textContent = `Still needed: ${missing.join(' and ')}`;
-      this.command.textContent = '';
-      this.showPlan([]);
-    }
-    const timer = setTimeout(async () => {
-      const current = () => timer === this.timer; // the form may change while the server answers
-      const filled = this.filled();
+    state.name = this.name.value;
+    state.touch();
+    this.showCheck();
+    this.timer = setTimeout(() => state.check(() => {
+      const { filled } = state;
       const rows = filled.data ?? filled.preferences;
-      await this.columns.load(rows ?? filled.prompts, this.method.value, this.schema.properties, !rows || COLUMN_KEYS.some(key => filled[key]));
-      if (missing.length || !current()) { return; }
-      const { command = '', failure } = await ask('board/command', this.form()).catch(failure => ({ failure }));
-      if (!current()) { return; }
-      this.command.textContent = command;
-      this.go.disabled = Boolean(failure);
-      this.report(failure);
-      this.showPlan(failure ? [] : [{ text: 'planning the run …' }]);
-      if (failure) { return; }
-      const { plan } = await ask('board/plan', this.form()).catch(({ message }) => ({ plan: [{ text: message, warning: true }] }));
-      if (current()) { this.showPlan(plan); }
-    }, PAUSE);
-    this.timer = timer;
+      return this.columns.load(rows ?? filled.prompts, state.method, state.schema.properties, !rows || COLUMN_KEYS.some(key => filled[key]));
+    }), PAUSE);
+  }
+
+  showCheck() {
+    const { missing, canStart, checked: { command = '', plan, failure } } = this.state;
+    this.go.disabled = !canStart;
+    this.command.textContent = command;
+    if (!missing.length && !command && !failure) { return this.plan.classList.add('stale'); }
+    this.report(failure);
+    this.showPlan(failure || missing.length ? [] : plan ?? [{ text: 'planning the run …' }]);
+    if (missing.length) { this.needed.textContent = `Still needed: ${missing.join(' and ')}`; }
+    if (failure?.passes) { this.timer = setTimeout(() => this.dialog.open && this.check(), 10 * PAUSE); }
   }
 
   showPlan(lines) {
@@ -238,9 +205,10 @@ export class StartForm {
   }
 
   async start() {
-    try {
-      this.started((await ask('board/start', this.form())).run);
-      this.dialog.close();
-    } catch (failure) { this.report(failure); }
+    const run = await this.state.start();
+    if (!run) { return; }
+    this.isNamed = false;
+    this.started(run);
+    this.dialog.close();
   }
 }

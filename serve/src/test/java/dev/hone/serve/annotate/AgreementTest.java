@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+
 import dev.hone.text.annotation.Judgement;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class AgreementTest {
     void alphaOfTwoAnnotatorsWithTwoLabels() {
         int[] one = {0, 1, 0, 0, 0, 0, 0, 0, 1, 0};
         int[] other = {1, 1, 1, 0, 0, 1, 0, 0, 0, 0};
-        Agreement agreement = Agreement.of(Task.YES_NO, IntStream.range(0, 10).mapToObj(i -> List.of(
+        Agreement agreement = agreement(Task.YES_NO, IntStream.range(0, 10).mapToObj(i -> List.of(
                 labels("a", List.of(), (double) one[i]), labels("b", List.of(), (double) other[i]))).toList(),
                 Map.of());
         assertThat(agreement.compared()).isEqualTo(10);
@@ -30,9 +31,9 @@ class AgreementTest {
     void ranksAreComparedByPairsOfAnswers() {
         Judgement order = labels("a", List.of(List.of(0), List.of(1), List.of(2)));
         Judgement swapped = labels("b", List.of(List.of(1), List.of(0), List.of(2)));
-        Agreement agreement = Agreement.of(Task.RANK, List.of(List.of(order, swapped)), Map.of("r", 3));
+        Agreement agreement = agreement(Task.RANK, List.of(List.of(order, swapped)), Map.of("r", 3));
         assertThat(agreement.share()).isCloseTo(2 / 3.0, within(1e-12));
-        assertThat(Agreement.of(Task.RANK, List.of(List.of(order, order)), Map.of("r", 3)).alpha()).isEqualTo(1);
+        assertThat(agreement(Task.RANK, List.of(List.of(order, order)), Map.of("r", 3)).alpha()).isEqualTo(1);
     }
 
     @Test
@@ -41,7 +42,13 @@ class AgreementTest {
                 List.of(labels("a", List.of(), 5.0), labels("b", List.of(), 5.0)));
         List<List<Judgement>> far = List.of(List.of(labels("a", List.of(), 1.0), labels("b", List.of(), 5.0)),
                 List.of(labels("a", List.of(), 5.0), labels("b", List.of(), 5.0)));
-        assertThat(Agreement.of(Task.SCALE, near, Map.of()).alpha())
-                .isGreaterThan(Agreement.of(Task.SCALE, far, Map.of()).alpha() + 0.5);
+        assertThat(agreement(Task.SCALE, near, Map.of()).alpha())
+                .isGreaterThan(agreement(Task.SCALE, far, Map.of()).alpha() + 0.5);
+    }
+
+    private static Agreement agreement(Task task, List<List<Judgement>> records, Map<String, Integer> answers) {
+        Agreement.Counts counts = new Agreement.Counts(task);
+        records.forEach(done -> counts.add(done, answers.getOrDefault(done.getFirst().item(), 0), 1));
+        return counts.result();
     }
 }

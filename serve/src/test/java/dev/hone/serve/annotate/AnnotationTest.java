@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.config.ConfigException;
 import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
@@ -160,7 +161,7 @@ class AnnotationTest {
     }
 
     @Test
-    void twoPeopleGetDifferentRecordsAndBothCountOnTheSame() throws IOException {
+    void twoPeopleGetDifferentRecordsAndASurplusRatingCancelsNothing() throws IOException {
         try (AnnotationServer server = start(ROWS, Map.of())) {
             JsonNode ada = server.post("/annotate/next", Map.of("annotator", "Ada"));
             JsonNode bob = server.post("/annotate/next", Map.of("annotator", "Bob"));
@@ -171,12 +172,11 @@ class AnnotationTest {
                     new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "",
                             Set.of())
                             .order("Bob").stream().map(List.of("good", "bad", "<b>worst</b>")::get).toList())));
-            server.post("/annotate/judge",
-                    judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")));
-            assertThat(server.annotation().done()).isEqualTo(2);
+            assertThat(server.post("/annotate/judge", judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")))
+                    .at("/error/message").asString()).contains("Somebody else", "your drafts");
+            assertThat(server.annotation().status("Bob")).containsEntry("drafts", 1L);
         }
-        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(2)
-                .allSatisfy(pair -> assertThat(pair.answers().getLast().text()).isEqualTo("<b>worst</b>"));
+        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(3).noneMatch(pair -> pair.answers().getLast().text().equals("good"));
     }
 
     @Test

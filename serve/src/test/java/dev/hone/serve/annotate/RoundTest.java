@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.reward.judge.label.AnswerSet;
@@ -86,9 +87,9 @@ class RoundTest {
             }
             judge(page, record, "replaces", "first", "state", "skipped");
             assertThat(page.done()).isZero();
-            page.undo("one");
+            page.undo("one", Optional.empty());
             assertThat(folder.rankings()).isEqualTo(rated);
-            page.undo("one");
+            page.undo("one", Optional.empty());
             assertThat(folder.open()).isEqualTo(1);
         }
     }
@@ -165,5 +166,49 @@ class RoundTest {
             assertThat(notes).singleElement().asString().contains(link.getPort() + " of the former link is taken");
         }
         assertThat(RunPage.link(run, ServerSettings.local())).isEqualTo(link);
+    }
+
+    @Test
+    void aRatingAfterItsRoundIsStoredAndItsRaterIsTold() throws IOException {
+        RatingFolder folder = ask(2);
+        Files.writeString(run.resolve("pipeline.json"), "{}");
+        RunRounds rounds = new RunRounds(run, _ -> {});
+        rounds.begin(() -> Annotation.of(folder, _ -> {}));
+        Map<String, Object> form = new HashMap<>(next(rounds, "late"));
+        form.putAll(Json.object("id", "1", "state", "done", "groups", FIRST));
+        folder.finish();
+        rounds.pause();
+
+        assertThat(rounds.judge("late", Fields.parse(Json.MAPPER.writeValueAsBytes(form))).orElseThrow()).contains("had ended", "--previous");
+        assertThat(folder.rated()).hasSize(1);
+    }
+
+    @Test
+    void anUnchangedCopyOfTheLoserIsNoDemonstration() {
+        RatingFolder folder = ask(1);
+        try (Annotation page = Annotation.of(folder, _ -> {})) {
+            Map<String, Object> record = next(page, "one");
+            judge(page, record, "text", ((List<?>) record.get("answers")).getLast());
+        }
+        assertThat(folder.path().resolve("demonstrations.jsonl")).doesNotExist();
+        assertThat(folder.hasDemonstrations()).isFalse();
+    }
+
+    @Test
+    void winnersThatAreCutOffCannotEndARoundUnlessTheyAreKept() {
+        List<AnswerSet> sets = IntStream.range(0, 6).mapToObj(i -> new AnswerSet(List.of(Message.user("q" + i)),
+                Stream.of("a", "b").map(text -> new AnswerSet.Answer(RatingFolder.MODEL, Message.assistant(text), true)).toList(), Map.of())).toList();
+        RatingFolder folder = new RatingFolder(run.resolve("ratings/rate"));
+        folder.ask(sets);
+        try (Annotation page = Annotation.of(folder, _ -> {})) {
+            IntStream.range(0, 5).forEach(_ -> judge(page, next(page, "one")));
+        }
+        assertThat(folder.tooFew().orElseThrow()).contains("not cut off", "so far: 0");
+
+        folder.ask(sets, _ -> false, true);
+        assertThat(folder.tooFew()).isEmpty();
+        try (Annotation page = Annotation.of(folder, _ -> {})) {
+            assertThat(page.status("one")).containsEntry("pairs", 5);
+        }
     }
 }

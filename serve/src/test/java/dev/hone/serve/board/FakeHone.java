@@ -11,7 +11,7 @@ import dev.hone.text.annotation.Item;
  * "org/booting", it ends like a JVM that gets a signal while it boots, and fails when it is resumed. With
  * "org/rated", it waits for ratings until it is resumed.
  */
-final class FakeHone {
+public final class FakeHone {
     private FakeHone() {}
 
     public static void main(String[] args) throws IOException {

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
@@ -150,21 +151,21 @@ class AnnotatePageTest {
     }
 
     @Test
-    void answersAreMarkdownWithTheirOwnDirectionUnlessTheRawTextIsWanted() throws IOException {
+    void answersShowEveryCharacterInTheirOwnDirection() throws IOException {
         try (AnnotationServer server = serve(0, Map.of(), """
                 {"prompt": "كيف أطبع قائمة في Python؟", "responses": [\
                 "استخدم حلقة على **a**:\\n```python\\nfor x in a[1:]:\\n    print(f(x))\\n```",\
-                "`print(a)` تطبع **القائمة** كلها.\\n\\n- سطر واحد\\n- بدون حلقة"]}""")) {
+                "`print(a)` تطبع **القائمة** كلها.\\n\\n- سطر واحد\\n- بدون حلقة 2*3*4 __init__ \\u200b\\n[a]: b"]}""")) {
             Page page = named(server, "Ada", 390, ColorScheme.LIGHT);
-            assertThat(page.locator(".answer strong")).hasCount(2);
+            assertThat(page.locator(".answers")).containsText("**a**:\n```python");
+            assertThat(page.locator(".answers")).containsText("2*3*4 __init__ U+200B\n[a]: b");
             assertThat(page.locator(".answer .reply:dir(rtl)")).hasCount(2);
             assertThat(page.locator(".answer pre")).hasCSS("direction", "ltr");
             press(page, "2");
             assertThat(page.locator(".question")).containsText("Which answer is better?");
             assertThat(page.locator(".answer.best")).containsText("Answer 2");
             browser.requireFaultless(page);
-            page.getByLabel("Raw text").check();
-            assertThat(page.locator(".answers")).containsText("**a**");
+            
         }
     }
 }

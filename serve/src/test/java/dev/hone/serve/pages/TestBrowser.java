@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+
 import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
@@ -16,7 +18,7 @@ import dev.hone.serve.WebServer;
 /** A Chromium of this machine without a window. If the PATH has none, tests are skipped, or fail with CI=true. */
 public final class TestBrowser implements AutoCloseable {
     /** In milliseconds. It ends a test that hangs. One wait can span a whole pipeline on a busy machine. */
-    private static final double TIMEOUT = 240_000;
+    static final long TIMEOUT = Long.getLong("hone.patience", 240_000);
     /** The first one starts and opens pages fastest. */
     private static final List<String> NAMES = List.of("chromium-headless-shell", "chromium", "chromium-browser",
             "google-chrome");
@@ -71,10 +73,11 @@ public final class TestBrowser implements AutoCloseable {
 
     /** Opens an empty page in a profile of its own. */
     public Page page(int width, ColorScheme colours) {
-        Page page = browser
-                .newContext(new Browser.NewContextOptions().setViewportSize(width, 800).setHasTouch(width < 500)
-                        .setColorScheme(colours))
-                .newPage();
+        return tab(browser.newContext(new Browser.NewContextOptions().setViewportSize(width, 800).setHasTouch(width < 500).setColorScheme(colours)));
+    }
+
+    Page tab(BrowserContext profile) {
+        Page page = profile.newPage();
         page.setDefaultTimeout(TIMEOUT);
         page.onPageError(errors::add);
         page.onDialog(dialog -> {

@@ -269,11 +269,12 @@ public final class Pipeline {
         }
     }
 
-    /** A comparison also reads the verdicts of its candidates. Repeating it costs no new answers or ratings. */
+    /** A comparison also reads the verdicts of its candidates, and late ratings. Repeating it costs no new answers or ratings. */
     private static boolean isOutdated(StageDecision decision, PipelineRun run) {
         PipelineStage stage = decision.stage();
         return decision.action() == Action.KEEP && stage.kind() instanceof CompareStage
-                && (stage.uses().stream().anyMatch(run::hasRun) || Choice.read(stage.folder()).isEmpty());
+                && (stage.uses().stream().anyMatch(run::hasRun) || Choice.read(stage.folder()).isEmpty()
+ || new RatingFolder(RatingFolder.ofStage(stage.folder())).hasLateRatings());
     }
 
     private StageDecision anew(PipelineStage stage) {

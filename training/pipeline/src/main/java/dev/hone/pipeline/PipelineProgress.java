@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.pipeline.resume.StageDecision;
@@ -24,13 +25,17 @@ public final class PipelineProgress implements RunListener {
     private double measured;
     private double foreseen;
     private double written;
+    /** The largest share so far. A slower machine lengthens the remaining time, but takes no progress back. */
+    private double reached;
     private Optional<Running> running = Optional.empty();
 
-    record Part(String name, String state, double share, double seconds) {}
+    record Part(String name, String state, double share, double seconds) {
+        boolean isOver() { return state.equals("done") || state.equals("skipped"); }
+    }
 
     /** @param planned seconds by stage */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    record Stored(List<Part> stages, Optional<Double> secondsLeft, Map<String, Double> planned) {}
+    record Stored(List<Part> stages, Optional<Double> secondsLeft, Map<String, Double> planned, Optional<Double> share) {}
 
     /** @param share of the whole job, from 0 to 1 */
     public record Position(String stage, long step, long steps, double share, Optional<Double> secondsLeft) {}
@@ -60,12 +65,15 @@ public final class PipelineProgress implements RunListener {
     PipelineProgress(Path out, List<StageDecision> decisions, DoubleSupplier clock) {
         this.out = out;
         this.clock = clock;
-        this.planned = new TreeMap<>(read(out).planned);
+        Stored stored = read(out);
+        this.planned = new TreeMap<>(stored.planned);
         for (StageDecision each : decisions) {
             String state = each.runs() ? "pending" : each.action() == StageDecision.Action.KEEP ? "done" : "skipped";
             parts.put(each.stage().name(),
                     new Part(each.stage().name(), state, each.runs() ? 0 : 1, each.entry().seconds()));
         }
+        boolean repeats = stored.stages.stream().anyMatch(part -> part.state.equals("done") && parts.containsKey(part.name) && parts.get(part.name).state.equals("pending"));
+        this.reached = repeats ? 0 : stored.share.filter(share -> share < 1).orElse(0.0);
     }
 
     /** Stores the planned seconds of these stages, because a resumed run does not plan again. */
@@ -74,13 +82,13 @@ public final class PipelineProgress implements RunListener {
         Map<String, Double> all = new TreeMap<>(stored.planned);
         all.putAll(seconds);
         AtomicFiles.replace(out.resolve(FILE),
-                CheckpointJson.bytes(new Stored(stored.stages, stored.secondsLeft, all)));
+                CheckpointJson.bytes(new Stored(stored.stages, stored.secondsLeft, all, stored.share)));
     }
 
     private static Stored read(Path out) {
         return CheckpointJson.readIfValid(out.resolve(FILE), Stored.class)
                 .filter(stored -> stored.planned != null && stored.stages != null)
-                .orElse(new Stored(List.of(), Optional.empty(), Map.of()));
+                .orElse(new Stored(List.of(), Optional.empty(), Map.of(), Optional.empty()));
     }
 
     /** Replaces the planned seconds of some stages, between two stages. */
@@ -128,22 +136,22 @@ public final class PipelineProgress implements RunListener {
 
     /** Empty for a pipeline without a plan. */
     private Optional<Double> secondsLeft() {
-        return Optional.of(parts.values().stream().filter(part -> part.state.equals("pending"))
-                .mapToDouble(part -> expected(part.name)).sum()
-                + running.filter(_ -> parts.values().stream().anyMatch(part -> part.state.equals("running")))
-                        .map(Running::left).orElse(0.0))
-                .filter(_ -> !planned.isEmpty());
+        return Optional.of(parts.values().stream().filter(part -> !part.isOver())
+                .mapToDouble(part -> running.filter(stage -> stage.name.equals(part.name)).map(Running::left)
+                        .orElseGet(() -> expected(part.name) * (1 - part.share))).sum()).filter(_ -> !planned.isEmpty());
+    }
+
+    private double share() {
+        double spent = parts.values().stream().mapToDouble(part -> running.filter(stage -> stage.name.equals(part.name)).map(Running::seconds)
+                .orElse(part.state.equals("done") ? part.seconds : 0)).sum();
+        reached = Math.max(reached, secondsLeft().filter(left -> spent + left > 0).map(left -> spent / (spent + left))
+                .orElseGet(() -> parts.values().stream().mapToDouble(Part::share).average().orElse(0)));
+        return reached;
     }
 
     /** Empty between two stages. */
     public synchronized Optional<Position> position() {
-        return running.map(stage -> {
-            double spent = stage.seconds() + parts.values().stream().filter(part -> part.state.equals("done"))
-                    .mapToDouble(Part::seconds).sum();
-            return new Position(stage.name, stage.step, stage.steps, secondsLeft().map(left -> spent / (spent + left))
-                    .orElseGet(() -> parts.values().stream().mapToDouble(Part::share).average().orElse(0)),
-                    secondsLeft());
-        });
+        return running.map(stage -> new Position(stage.name, stage.step, stage.steps, share(), secondsLeft()));
     }
 
     private void write(String state) {
@@ -152,7 +160,7 @@ public final class PipelineProgress implements RunListener {
         written = clock.getAsDouble();
         try {
             AtomicFiles.replace(out.resolve(FILE),
-                    CheckpointJson.bytes(new Stored(List.copyOf(parts.values()), secondsLeft(), planned)));
+                    CheckpointJson.bytes(new Stored(List.copyOf(parts.values()), secondsLeft(), planned, Optional.of(share()))));
         } catch (UncheckedIOException | CheckpointException full) {
             // the stage reports a full disk, and can wait for space
         }

@@ -1,8 +1,8 @@
 package dev.hone.text.annotation;
 
 import module java.base;
+
 import dev.hone.config.TextFile;
-import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
@@ -13,7 +13,14 @@ import tools.jackson.databind.JsonNode;
  *
  * @param guidelines the text; empty if there are none
  */
-public record RatingRules(int annotatorsPerRecord, String guidelines) {
+public record RatingRules(int annotatorsPerRecord, String guidelines, Optional<Question> question) {
+    /** What the labels of a folder mean. The text is empty for the usual question. */
+    public record Question(String text, int scale) {}
+
+    public RatingRules(int annotatorsPerRecord, String guidelines) { this(annotatorsPerRecord, guidelines, Optional.empty()); }
+
+    public RatingRules asking(String text, int scale) { return new RatingRules(annotatorsPerRecord, guidelines, Optional.of(new Question(text, scale))); }
+
     private static final String FILE = "rules.json";
     
 
@@ -25,14 +32,16 @@ public record RatingRules(int annotatorsPerRecord, String guidelines) {
                 .filter(each -> each.path("annotators_per_record").asInt(0) > 0)
                 .orElseThrow(() -> new DataException(file + " is damaged: delete it, and set annotators_per_record"
                         + " and guidelines again"));
-        return new RatingRules(json.path("annotators_per_record").asInt(1), json.path("guidelines").asString(""));
+        return new RatingRules(json.path("annotators_per_record").asInt(1), json.path("guidelines").asString(""),
+ Optional.of(new Question(json.path("question").asString(""), json.path("scale").asInt(0))).filter(asked -> asked.scale > 0));
     }
 
     /** Stores these rules if the folder has others. */
     public void write(Path folder) {
         if (equals(read(folder))) { return; }
-        AtomicFiles.replace(file(folder), SyncedLog.JSON.writeValueAsBytes(
-                new TreeMap<>(Map.of("annotators_per_record", annotatorsPerRecord, "guidelines", guidelines))));
+        Map<String, Object> values = new TreeMap<>(Map.of("annotators_per_record", annotatorsPerRecord, "guidelines", guidelines));
+        question.ifPresent(asked -> values.putAll(Map.of("question", asked.text, "scale", asked.scale)));
+        AtomicFiles.replace(file(folder), SyncedLog.JSON.writeValueAsBytes(values));
     }
 
     private static Path file(Path folder) {

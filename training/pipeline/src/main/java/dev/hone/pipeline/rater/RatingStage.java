@@ -1,6 +1,7 @@
 package dev.hone.pipeline.rater;
 
 import module java.base;
+
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -124,7 +125,7 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         Optional<List<Ranking>> rankings;
         if (rater.isPeople()) {
             rows.writeUnrated(pairs);
-            folder.ask(sets, heldOut);
+            folder.ask(sets, heldOut, settings.keepTruncated());
             rankings = PeopleRater.collect(folder, notices);
         } else {
             rankings = rater.rate(groups.get(), folder.path(), context);

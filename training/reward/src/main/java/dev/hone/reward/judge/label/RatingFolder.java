@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
+
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
@@ -21,6 +22,7 @@ public record RatingFolder(Path path) {
     public static final String RIVAL = "rival";
     private static final String PARENT = AnnotationFolder.ROUNDS;
     private static final String HELD_OUT = "held_out";
+    private static final String KEEP_TRUNCATED = "keep_truncated";
     private static final int LEAST_PAIRS = 4;
     /** Even if one model wins all of fewer prompts, that can be chance. */
     private static final int LEAST_COMPARISONS = 6;
@@ -57,13 +59,17 @@ public record RatingFolder(Path path) {
     public long askedAt() { return file().toFile().lastModified(); }
 
     /** Replaces the answers to rate. Earlier ratings stay, and count again for the same prompt and texts. */
-    public void ask(List<AnswerSet> sets) { ask(sets, _ -> false); }
+    public void ask(List<AnswerSet> sets) { ask(sets, _ -> false, false); }
 
-    /** @param heldOut whether the set with an index will test the reward model */
-    public void ask(List<AnswerSet> sets, IntPredicate heldOut) {
+    /**
+     * @param heldOut whether the set with an index will test the reward model
+     * @param keepTruncated whether the training accepts a winner that is cut off
+     */
+    public void ask(List<AnswerSet> sets, IntPredicate heldOut, boolean keepTruncated) {
         byte[] rows = lines(IntStream.range(0, sets.size()).mapToObj(i -> {
             Map<String, Object> row = sets.get(i).json();
             if (heldOut.test(i)) { row.put(HELD_OUT, true); }
+            if (keepTruncated) { row.put(KEEP_TRUNCATED, true); }
             return row;
         }));
         boolean isLatest = new AnnotationFolder(path).run().flatMap(RatingFolder::latest)
@@ -88,6 +94,21 @@ public record RatingFolder(Path path) {
 
     /** The answers of the latest {@link #ask}; empty if there was none. */
     public List<AnswerSet> asked() { return read(file(), AnswerSet::of); }
+
+    /** Whether the training accepts a winner that is cut off. */
+    public boolean keepsTruncated() { return read(file(), row -> row.path(KEEP_TRUNCATED).asBoolean(false)).contains(true); }
+
+    /** When the stage of a run has written its result from these answers, in milliseconds since 1970; empty if it has not. */
+    public Optional<Long> usedAt() {
+        return new AnnotationFolder(path).run().map(run -> run.resolve(path.toAbsolutePath().normalize().getFileName())).stream()
+                .flatMap(stage -> Stream.of("rows.jsonl", "choice.json").map(name -> stage.resolve(name).toFile().lastModified()))
+                .filter(time -> time > askedAt()).findFirst();
+    }
+
+    /** Whether people have changed ratings after their stage had written its result. */
+    public boolean hasLateRatings() {
+        return usedAt().filter(time -> new AnnotationFolder(path).judgements().toFile().lastModified() > time).isPresent();
+    }
 
     /** Whether the ratings choose between models. Otherwise they are for a training. */
     public boolean isComparison() {
@@ -188,10 +209,11 @@ public record RatingFolder(Path path) {
                     + ".").filter(_ -> rated < LEAST_COMPARISONS);
         }
         List<Boolean> held = read(file(), row -> row.path(HELD_OUT).asBoolean(false));
+        boolean keepTruncated = keepsTruncated();
         List<Boolean> pairs = IntStream.range(0, Math.min(held.size(), rankings.size()))
-                .filter(i -> !rankings.get(i).pairs(true).isEmpty()).mapToObj(held::get).toList();
+                .filter(i -> !rankings.get(i).pairs(keepTruncated).isEmpty()).mapToObj(held::get).toList();
         int training = Collections.frequency(pairs, false);
-        return Optional.of("The training needs at least " + LEAST_PAIRS + " pairs with a winner, and its test needs"
+        return Optional.of("The training needs at least " + LEAST_PAIRS + " pairs with a winner" + (keepTruncated ? "" : " that is not cut off") + ", and its test needs"
                 + " 1; so far: " + training + " and " + (pairs.size() - training) + ".")
                 .filter(_ -> training < LEAST_PAIRS || held.contains(true) && !pairs.contains(true));
     }
