@@ -68,7 +68,7 @@ def main() -> None:
         output = hashlib.sha256(b"".join(files[file] for file in sorted(files))).hexdigest()
         if output != data_set.output:
             sys.exit(
-                f"The rows of {name} differ from the measured rows, which Python 3.11 reproduces. "
+                f"The rows of {name} differ from the measured rows, whose checksum is known. "
                 f'To accept them, set output = "{output}" in bench/published/sources.toml.'
             )
         try:

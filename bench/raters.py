@@ -50,7 +50,7 @@ def service(rule: Rule, port_file: Path) -> Iterator[str]:
         def do_POST(self) -> None:
             asked = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             prompts = [turns[-1]["content"] for turns in asked["messages"]]
-            body = json.dumps({"scores": list(map(rule, prompts, asked["completions"]))}).encode()
+            body = json.dumps({"scores": list(map(rule, prompts, asked["completions"], strict=True))}).encode()
             self.send_response(200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()

@@ -54,7 +54,7 @@ async def play(client: AsyncOpenAI, task: dict[str, Any]) -> float:
     model = OpenAIResponsesModel("policy", client.with_options(base_url=task["base_url"], api_key=task["api_key"]))
     try:
         result = await Runner.run(Agent("villager", model=model, tools=TOOLS), task["messages"], context=task["facts"])
-    except (AgentsException, APIStatusError):  # the model called an unknown tool, or a limit has ended the episode
+    except AgentsException, APIStatusError:  # the model called an unknown tool, or a limit has ended the episode
         return 0.0
     return float(result.final_output == task["facts"]["home"])
 

@@ -7,12 +7,11 @@ import re
 import tomllib
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import Any, TypeAlias, TypeVar
+from typing import Any
 
-T = TypeVar("T")
-Row: TypeAlias = dict[str, Any]
-Sources: TypeAlias = dict[str, bytes]
-Files: TypeAlias = Mapping[str, list[Row] | bytes]
+type Row = dict[str, Any]
+type Sources = dict[str, bytes]
+type Files = Mapping[str, list[Row] | bytes]
 
 
 def table(content: bytes, delimiter: str = ",") -> list[Row]:
@@ -28,20 +27,20 @@ def wording(text: str) -> str:
     return " ".join(re.findall("[a-z0-9']+", text.lower()))
 
 
-def shuffled(items: Iterable[T], draw: random.Random) -> list[T]:
+def shuffled[T](items: Iterable[T], draw: random.Random) -> list[T]:
     result = list(items)
     draw.shuffle(result)
     return result
 
 
-def groups(items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
+def groups[T](items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
     found: dict[object, list[T]] = {}
     for item in items:
         found.setdefault(key(item), []).append(item)
     return list(found.values())
 
 
-def distinct(items: Iterable[T], key: Callable[[T], object] = repr) -> list[T]:
+def distinct[T](items: Iterable[T], key: Callable[[T], object] = repr) -> list[T]:
     """The first item with each key."""
     return [group[0] for group in groups(items, key)]
 

@@ -340,7 +340,7 @@ class Ollama:
             ]
             try:
                 expected = render(chat, tools).removeprefix(begin)
-            except (jinja2.TemplateError, TypeError):
+            except jinja2.TemplateError, TypeError:
                 continue
             if USE[0] in chat and "Köln" not in expected:  # the template expects calls as text
                 require("Köln" in found, "the call is missing")

@@ -547,15 +547,19 @@ new:
     - "hone new --out models/tools --like models/base --keep_weights --add_tokens '<tool>,</tool>' --pad_token '<pad>'"
 
 merge:
-  summary: merge a LoRA adapter into its base model
-  usage: '--model ADAPTER_DIR --out DIR [--base DIR] [--key value …]'
+  summary: merge a LoRA adapter into its base model, or average models
+  usage: '--model DIR … --out DIR [--weights W …] [--base DIR] [--key value …]'
   purpose: |
     Adds the weights of a LoRA adapter to its base model, in float32, and writes a complete Hugging Face model
     with tokenizer and chat template. A qlora adapter is added to the dequantised weights that it was trained on.
     The base model is --base, or the folder in the adapter's base_model_name_or_path, relative to the adapter's
     folder or the working directory.
+
+    Several models or adapters are averaged. With a base, the result is the base plus each weight times that
+    model's difference to it.
   examples:
     - hone merge --model runs/chat/model --out models/chat
+    - hone merge --model runs/seed1/model runs/seed2/model --out models/mean
     - hone merge --model adapters/chat --base models/base --out models/chat --save_dtype bf16
 
 export:

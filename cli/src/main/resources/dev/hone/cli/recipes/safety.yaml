@@ -1,5 +1,5 @@
 # A model learns to refuse unsafe requests, and to answer safe ones that sound alike. After Safe-RLHF.
-# The stages have the settings that hone rlhf chooses for these rows, but fewer added pairs.
+# The stages have the settings that hone rlhf chooses for these rows, but fewer added pairs and more rehearsal.
 # hone recipe writes the rows into safety-data.
 # Data: XSTest, by Röttger et al., arXiv 2308.01263. It is offensive. Publish neither its answers nor the model.
 out: runs/safety
@@ -24,7 +24,7 @@ stages:
     num_train_epochs: 1
     warmup_ratio: 0.05
     rehearsal_requests: true      # the initial model's answers to everyday requests, so that it keeps answering them
-    rehearsal_rows: 2
+    rehearsal_rows: 4
     rehearsal_coef: 1
     verdict: false
   - <<: *imitation

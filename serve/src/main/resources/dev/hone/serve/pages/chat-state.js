@@ -98,7 +98,12 @@ export class ChatState {
     } catch {
       this.say("This browser has no room for this chat in its list: delete earlier chats.");
     }
-    const all = { ...this.#snapshot(), question: this.question, listed: this.#listed, deleted: this.#undos.at(-1)?.chat };
+    const all = {
+      ...this.#snapshot(),
+      question: this.question,
+      listed: this.#listed,
+      deleted: this.#undos.at(-1)?.chat,
+    };
     for (const text of [JSON.stringify, withoutTokens]) {
       try {
         return this.own.setItem(this.key, text(all));
@@ -194,7 +199,9 @@ export class ChatState {
   /** Adds a reply, or continues the last one. Returns it with the messages of its request. It is cut until it ends. */
   beginReply({ model, turns }) {
     const continues = turns.at(-1).role === "assistant";
-    const turn = continues ? turns.at(-1) : { role: "assistant", content: "", thoughts: "", model, system: this.system };
+    const turn = continues
+      ? turns.at(-1)
+      : { role: "assistant", content: "", thoughts: "", model, system: this.system };
     Object.assign(turn, { tokens: turn.tokens ?? [], cut: "stopped", failed: undefined });
     const sent = messages(turns, turn.system);
     turns.push(...(continues ? [] : [turn]));
@@ -206,7 +213,9 @@ export class ChatState {
     const earlier = turns.slice(0, index + 1);
     const isWhole = earlier.every((turn, at) => isLeftOut(earlier, at) || !turn.cut);
     const turn = turns[index];
-    return turn.role === "assistant" && turn.content && isWhole ? { messages: messages(earlier, turn.system) } : undefined;
+    return turn.role === "assistant" && turn.content && isWhole
+      ? { messages: messages(earlier, turn.system) }
+      : undefined;
   }
 
   /** The prompt of the last two replies; undefined unless they are different replies to one prompt. */
@@ -222,7 +231,11 @@ export class ChatState {
   /** Saves the pair. Both columns go on from the better reply. */
   prefer(side) {
     const [chosen, rejected] = side ? this.columns.toReversed() : this.columns;
-    const row = { prompt: this.prompt, chosen: [message(chosen.turns.at(-1))], rejected: [message(rejected.turns.at(-1))] };
+    const row = {
+      prompt: this.prompt,
+      chosen: [message(chosen.turns.at(-1))],
+      rejected: [message(rejected.turns.at(-1))],
+    };
     if (row.prompt) {
       const isNew = this.save(row);
       this.#remember(() => isNew && this.#drop(row));

@@ -243,7 +243,7 @@ async function answer(which) {
   columns.forEach(column => column.show());
   show();
   const seconds = (performance.now() - start) / 1000;
-  status(!which[0].turns.length ? '' : which.some(column => column.turns.at(-1)?.failed) ? 'The reply failed. The reason is in the conversation.'
+  status(!state.hasBegun ? '' : which.some(column => column.turns.at(-1)?.failed) ? 'The reply failed. The reason is in the conversation.'
     : `${counts.join(' + ')} tokens in ${seconds.toFixed(1)} s`);
   $('question').focus();
 }

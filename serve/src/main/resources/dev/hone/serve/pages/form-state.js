@@ -70,7 +70,9 @@ export class FormState {
   }
 
   get keys() {
-    return [...new Set([...this.schema.usual, ...(this.#added[this.method] ?? [])])].filter((key) => this.property(key));
+    return [...new Set([...this.schema.usual, ...(this.#added[this.method] ?? [])])].filter((key) =>
+      this.property(key),
+    );
   }
 
   add(key) {
@@ -105,7 +107,8 @@ export class FormState {
     const version = this.#version;
     await prepare?.();
     for (const route of this.missing.length ? [] : ["command", "plan"]) {
-      const answer = version === this.#version && (await this.ask(`board/${route}`, this.form).catch((failure) => ({ failure })));
+      const answer =
+        version === this.#version && (await this.ask(`board/${route}`, this.form).catch((failure) => ({ failure })));
       if (version !== this.#version) {
         return;
       }

@@ -53,7 +53,9 @@ export class RatingState {
   /** A written answer without a ranking says only that it is better than the others. */
   get isOnlyWritten() {
     const { bad, groups, text } = this.entry;
-    return this.improves && !bad && !groups.length && Boolean(text.trim()) && !this.record.answers.includes(text.trim());
+    return (
+      this.improves && !bad && !groups.length && Boolean(text.trim()) && !this.record.answers.includes(text.trim())
+    );
   }
 
   get isComplete() {
@@ -174,7 +176,8 @@ export class RatingState {
     this.#change((entry) => {
       const { length } = entry.scores;
       entry.scores[place] = value;
-      entry.current = entry.scores.map((_, i) => (place + 1 + i) % length).find((i) => entry.scores[i] === null) ?? place;
+      entry.current =
+        entry.scores.map((_, i) => (place + 1 + i) % length).find((i) => entry.scores[i] === null) ?? place;
     });
   }
 
@@ -187,7 +190,9 @@ export class RatingState {
   /** Sets the right answer of a review; an empty one rejects the correction. */
   decide(right) {
     const accepts = Boolean(right) && right === this.record.review.proposal;
-    this.#change((entry) => Object.assign(entry, { scores: [Number(accepts)], text: accepts ? "" : right, writing: false }));
+    this.#change((entry) =>
+      Object.assign(entry, { scores: [Number(accepts)], text: accepts ? "" : right, writing: false }),
+    );
   }
 
   write(text) {
@@ -228,7 +233,14 @@ export class RatingState {
   #entered(record) {
     const { groups = [], all_bad: bad = false, text = "", scores = [] } = record.judgement ?? {};
     const entry = {
-      ...{ groups, bad, text, joined: false, current: 0, scores: scores.length ? scores : record.answers.map(() => null) },
+      ...{
+        groups,
+        bad,
+        text,
+        joined: false,
+        current: 0,
+        scores: scores.length ? scores : record.answers.map(() => null),
+      },
       ...this.#stored(this.#entryKey(record)),
       since: Date.now(),
     };
@@ -351,7 +363,9 @@ export class RatingState {
 
   /** Opens an earlier record as it is stored now. */
   reopen(item) {
-    return this.alone(async () => this.show((await this.latest()).find((each) => each.item === item) ?? (await this.next())));
+    return this.alone(async () =>
+      this.show((await this.latest()).find((each) => each.item === item) ?? (await this.next())),
+    );
   }
 
   /** Asks for a record while none is shown. After the result, the server may end, and come back for another round. */
@@ -372,7 +386,9 @@ export class RatingState {
 
   /** Gets the progress. Another rater may have ended the round. */
   async refresh() {
-    const now = await this.ask(`annotate/status?annotator=${encodeURIComponent(this.annotator)}`).catch(() => undefined);
+    const now = await this.ask(`annotate/status?annotator=${encodeURIComponent(this.annotator)}`).catch(
+      () => undefined,
+    );
     if (!now) {
       return;
     }

@@ -261,9 +261,10 @@ public final class Pipeline {
         listener.ended(result);
         if (result.state() == State.WAITING
                 || result.state() == State.RAN && result.stage().kind() instanceof RatingStage) {
+            boolean planned = result.state() == State.WAITING && progress.hasWaited(result.stage().name());
             RemainingPlan rest = RemainingPlan.after(result.stage(), plan,
                     PipelineSite.local(UnaryOperator.identity(), plan.out(), cluster),
-                    stage -> decisions.get(plan.stages().indexOf(stage)).runs());
+                    stage -> !planned && decisions.get(plan.stages().indexOf(stage)).runs());
             rest.notices().forEach(notice -> notice.sendTo(notes));
             progress.replan(rest.seconds());
         }

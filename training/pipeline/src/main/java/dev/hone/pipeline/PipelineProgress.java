@@ -25,6 +25,7 @@ public final class PipelineProgress implements RunListener {
     private double measured;
     private double foreseen;
     private double written;
+    private final Set<String> waited;
     /** The largest share so far. A slower machine lengthens the remaining time, but takes no progress back. */
     private double reached;
     private Optional<Running> running = Optional.empty();
@@ -72,6 +73,7 @@ public final class PipelineProgress implements RunListener {
             parts.put(each.stage().name(),
                     new Part(each.stage().name(), state, each.runs() ? 0 : 1, each.entry().seconds()));
         }
+        this.waited = stored.stages.stream().filter(part -> part.state.equals("waiting")).map(Part::name).collect(Collectors.toSet());
         boolean repeats = stored.stages.stream().anyMatch(part -> part.state.equals("done") && parts.containsKey(part.name) && parts.get(part.name).state.equals("pending"));
         this.reached = repeats ? 0 : stored.share.filter(share -> share < 1).orElse(0.0);
     }
@@ -90,6 +92,9 @@ public final class PipelineProgress implements RunListener {
                 .filter(stored -> stored.planned != null && stored.stages != null)
                 .orElse(new Stored(List.of(), Optional.empty(), Map.of(), Optional.empty()));
     }
+
+    /** Whether the last run has ended by waiting in this stage. It has planned the later stages then. */
+    boolean hasWaited(String stage) { return waited.contains(stage); }
 
     /** Replaces the planned seconds of some stages, between two stages. */
     synchronized void replan(Map<String, Double> seconds) {

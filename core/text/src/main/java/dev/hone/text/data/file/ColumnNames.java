@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+
 import dev.hone.text.DataException;
 
 /**
@@ -95,7 +96,7 @@ public final class ColumnNames {
         for (String name : names) {
             if (!name.isEmpty() && !seen.add(name)) {
                 throw new DataException(
-                        origin + ": the header names a column twice: " + cells + "; every column needs its own name");
+                        origin + ": the header names a column twice: " + name + "; every column needs its own name");
             }
         }
         return names;

@@ -44,6 +44,10 @@ final class CsvRows extends RowReader {
 
     /** @param usual the separator that fits the ending of the file name */
     static CsvRows open(TextFile text, String head, char usual) {
+        if (head.length() == TextFile.HEAD && head.lines().skip(1).findAny().isEmpty()) {
+            throw new DataException(Origin.line(text.file(), 1) + ": the header has more than " + TextFile.HEAD
+                    + " characters; keep only the columns that you need, and check that line breaks separate the rows");
+        }
         TableForm form = TableForm.of(head, usual);
         List<List<String>> rows = form.fromHeader(head);
         if (rows.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.hone.text.data.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ class CsvRowsTest {
         refused("prompt,completion\nWhich?,#NAME?\n").hasMessageContaining("column completion: the cell is #NAME?");
         assertThat(csv("prompt,completion\nWhich word?,\"NULL\"\n"))
                 .containsExactly("{\"prompt\":\"Which word?\",\"completion\":\"NULL\"}");
-        refused("prompt,completion,Prompt ,prompt\n1,2,3,4\n").hasMessageContaining("names a column twice");
+        refused("prompt,completion,Prompt ,prompt\n1,2,3,4\n").hasMessageContaining("names a column twice: prompt;");
+        refused(IntStream.range(0, 100_000).mapToObj("c%d"::formatted).collect(Collectors.joining(",")) + "\n1\n").hasMessageContaining("the header has more than");
     }
 }
