@@ -82,7 +82,8 @@ public final class Chat extends Dialogue implements AutoCloseable {
             if (!replies.stream().allMatch(Future::isDone)) { return Message.assistant(stream.stopped()); }
             List<Rollout> rollouts = replies.stream().map(Threads::await).toList();
             ReplyDecoder decoder = generator.model().text().replies();
-            int best = picks.pick(PromptDefaults.shown(new Passage.Dialogue(prompt()), generator.model().text().template()),
+            int best = picks.pick(
+                    PromptDefaults.shown(new Passage.Dialogue(prompt()), generator.model().text().template()),
                     rollouts.stream().map(rollout -> BestOf.Candidate.of(rollout, decoder)).toList());
             close();
             last = Optional.of(candidates.remove(best));

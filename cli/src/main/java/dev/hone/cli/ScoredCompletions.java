@@ -43,7 +43,9 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         ReplyDecoder replies = text.replies();
         RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
             Sample prompt = prompts.get(rollout.prompt());
-            return RewardInput.of(prompt.prompt() instanceof Passage.Dialogue turns ? PromptDefaults.shown(turns, text.template()) : prompt.prompt(), rollout, prompt.facts(), replies);
+            return RewardInput.of(prompt.prompt() instanceof Passage.Dialogue turns
+                    ? PromptDefaults.shown(turns, text.template())
+                    : prompt.prompt(), rollout, prompt.facts(), replies);
         }).toList());
         rewards.stream().filter(reward -> reward.function() instanceof JudgeReward)
                 .forEach(judge -> JudgeException.requireScore(scores.byName().getOrDefault(judge.name(), List.of())));
@@ -86,12 +88,13 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
             Scored worst = usable.getLast();
             if (best.reward() > worst.reward() && !best.words().equals(worst.words())) {
                 rows.add(pair(best, worst, replies));
-                
+
             }
         }
         if (rows.isEmpty() && cut > 0) {
-            throw new DataException("no pair was written: the length limit has cut all completions of " + cut + " of " + groups.size()
-                    + " prompts, and such a completion never wins. Raise max_new_tokens");
+            throw new DataException(
+                    "no pair was written: the length limit has cut all completions of " + cut + " of " + groups.size()
+                            + " prompts, and such a completion never wins. Raise max_new_tokens");
         }
         if (rows.isEmpty()) {
             throw new DataException("no pair was written: no prompt has two completions with different rewards."
@@ -100,8 +103,10 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         notes.accept(rows.size() + " pairs"
                 + Results.remark(groups.size() - rows.size() - cut, "prompts without different rewards were left out"));
         if (cut > 0) {
-            Notice.warning("truncated", cut + " prompts were left out, because the length limit has cut all their completions:"
-                    + " raise max_new_tokens").sendTo(notes);
+            Notice.warning("truncated",
+                    cut + " prompts were left out, because the length limit has cut all their completions:"
+                            + " raise max_new_tokens")
+                    .sendTo(notes);
         }
         return rows;
     }

@@ -77,16 +77,22 @@ public final class MergeCommand extends Command {
         for (String name : settings.model()) {
             Path model = Path.of(name);
             boolean adapter = AdapterFolder.isAdapter(model);
-            Path base = settings.base().filter(given -> adapter && !AdapterFolder.isAdapter(given)).orElseGet(() -> AdapterFolder.weights(model));
+            Path base = settings.base().filter(given -> adapter && !AdapterFolder.isAdapter(given))
+                    .orElseGet(() -> AdapterFolder.weights(model));
             if (adapter) {
                 Adapter.requireMergeable(Adapter.spec(model));
                 TrainingRecord.requireBase(model, base);
             }
-            terms.add(new ModelAverage.Term(model, base, settings.weights().isEmpty() ? 1.0 / settings.model().size() : settings.weights().get(terms.size())));
+            terms.add(new ModelAverage.Term(model, base,
+                    settings.weights().isEmpty()
+                            ? 1.0 / settings.model().size()
+                            : settings.weights().get(terms.size())));
         }
         Optional<Path> common = Optional.of(terms.getFirst().base())
-                .filter(base -> terms.stream().allMatch(term -> term.base().equals(base) && !term.model().equals(base)));
-        settings.base().or(() -> common).map(base -> ModelAverage.ofUpdates(terms, base)).orElseGet(() -> new ModelAverage(terms))
+                .filter(base -> terms.stream()
+                        .allMatch(term -> term.base().equals(base) && !term.model().equals(base)));
+        settings.base().or(() -> common).map(base -> ModelAverage.ofUpdates(terms, base))
+                .orElseGet(() -> new ModelAverage(terms))
                 .write(settings.out(), settings.format(), settings.asTrained());
     }
 

@@ -22,8 +22,10 @@ record RlhfForm(Commands commands) {
         return new FormCommand(NAME, rlhf.manual().summary(), rlhf::reader,
                 config -> RlhfChecks.require(config.get(RlhfSettings.class)), List.of(),
                 Stream.concat(TRAININGS.stream().<Supplier<ConfigReader>>map(name -> commands.require(name)::reader),
-                        commands.stages().stream().filter(stage -> List.of("teach", "rate", "gate", "compare").contains(stage.name()))
-                                .<Supplier<ConfigReader>>map(stage -> stage::reader)).toList());
+                        commands.stages().stream()
+                                .filter(stage -> List.of("teach", "rate", "gate", "compare").contains(stage.name()))
+                                .<Supplier<ConfigReader>>map(stage -> stage::reader))
+                        .toList());
     }
 
     /** The output of {@code hone plan} for a command line. Its table is one notice, and replaces the stages' lines. */

@@ -81,7 +81,8 @@ final class RatingPage implements AutoCloseable {
             terminal.note("to show the result at the raters' link, run " + again);
             return;
         }
-        terminal.note("the raters see the result at " + open.link() + " until you press Enter; " + again + " shows it again");
+        terminal.note(
+                "the raters see the result at " + open.link() + " until you press Enter; " + again + " shows it again");
         Heartbeat.pausedDuring(terminal, () -> terminal.in().lines().findFirst());
     }
 

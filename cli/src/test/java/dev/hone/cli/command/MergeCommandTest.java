@@ -103,12 +103,14 @@ class MergeCommandTest {
         Cli.run("merge", "--model", ADAPTER.toString(), "--base", BASE.toString(), "--out", folder + "/whole");
 
         Cli mean = Cli.run("merge", "--model", folder + "/whole", BASE.toString(), "--out", folder + "/mean");
-        Cli half = Cli.run("merge", "--model", ADAPTER.toString(), "--weights", "0.5", "--base", BASE.toString(), "--out", folder + "/half");
+        Cli half = Cli.run("merge", "--model", ADAPTER.toString(), "--weights", "0.5", "--base", BASE.toString(),
+                "--out", folder + "/half");
 
         assertThat(List.of(mean, half)).allSatisfy(run -> assertThat(run.code()).as(run.err()).isZero());
         assertThat(loss(folder.resolve("mean"), rows)).isCloseTo(loss(folder.resolve("half"), rows), within(1e-5))
                 .isNotCloseTo(loss(BASE, rows), within(1e-4));
-        assertThat(Cli.run("merge", "--model", folder + "/whole", folder + "/mean", "--weights", "1", "--out", folder + "/none").refusal())
+        assertThat(Cli.run("merge", "--model", folder + "/whole", folder + "/mean", "--weights", "1", "--out",
+                folder + "/none").refusal())
                 .contains("one number for each of the 2 models");
     }
 }

@@ -301,11 +301,14 @@ class CompareStageTest {
     @ParameterizedTest
     @ValueSource(strings = {"", ", train_mode: lora, merge_adapter: true"})
     void aRuleChoosesTheLengthOfTheLastUpdate(String mode) throws IOException {
-        write(teaches("red", ""), teaches("cat", mode), compare("rater: regex(red), update_base: stage red, update_lengths: [0.01, 1.7]")
-                .replace("command: compare", "command: compare, candidates: [stage cat]"));
+        write(teaches("red", ""), teaches("cat", mode),
+                compare("rater: regex(red), update_base: stage red, update_lengths: [0.01, 1.7]")
+                        .replace("command: compare", "command: compare, candidates: [stage cat]"));
 
-        assertThat(run().out()).contains("better: cat-x0.01 against the input model", "(from the stage cat, as cat-x0.01)", "cat-x1.7 is");
-        assertThat(Cli.run("generate", "--model", out + "/model", "--prompt", "Say 3:", "--chat_template", "none", "--max_new_tokens", "4").out()).contains("red");
+        assertThat(run().out()).contains("better: cat-x0.01 against the input model",
+                "(from the stage cat, as cat-x0.01)", "cat-x1.7 is");
+        assertThat(Cli.run("generate", "--model", out + "/model", "--prompt", "Say 3:", "--chat_template", "none",
+                "--max_new_tokens", "4").out()).contains("red");
         assertThat(out.resolve("model/model.safetensors")).exists();
         assertThat(run().out()).contains("as cat-x0.01").doesNotContain(" ran ");
     }

@@ -35,9 +35,11 @@ public final class TextFile {
         try {
             byte[] bytes = Files.readAllBytes(file);
             boolean wide = HexFormat.of().formatHex(bytes, 0, Math.min(2, bytes.length)).matches("fffe|feff");
-            return (wide ? new String(bytes, StandardCharsets.UTF_16) : Files.readString(file)).replaceFirst("^\uFEFF", "");
+            return (wide ? new String(bytes, StandardCharsets.UTF_16) : Files.readString(file)).replaceFirst("^\uFEFF",
+                    "");
         } catch (IOException unreadable) {
-            throw new ConfigException(new Problem(key, file.toString(), "a text file", "", "Save it as plain text in UTF-8."));
+            throw new ConfigException(
+                    new Problem(key, file.toString(), "a text file", "", "Save it as plain text in UTF-8."));
         }
     }
 }

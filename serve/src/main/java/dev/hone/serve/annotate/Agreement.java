@@ -24,11 +24,13 @@ record Agreement(long compared, double share, double alpha) {
 
         /** @param sign 1 to add the finished judgements of a record, and −1 to take them back */
         void add(List<Judgement> done, int answers, int sign) {
-            List<List<Double>> labels = done.stream().map(each -> labels(task, each, answers)).filter(each -> !each.isEmpty()).toList();
+            List<List<Double>> labels = done.stream().map(each -> labels(task, each, answers))
+                    .filter(each -> !each.isEmpty()).toList();
             for (int a = 0; a < labels.size(); a++) {
                 for (int b = 0; b < labels.size(); b++) {
                     for (int i = 0; a != b && i < labels.get(a).size(); i++) {
-                        pairs.merge(new Labels(labels.get(a).get(i), labels.get(b).get(i), labels.size()), (long) sign, Long::sum);
+                        pairs.merge(new Labels(labels.get(a).get(i), labels.get(b).get(i), labels.size()), (long) sign,
+                                Long::sum);
                     }
                 }
             }

@@ -78,8 +78,11 @@ public final class Annotation implements AnnotationService, AutoCloseable {
      * @param writer writes answers for prompts that have too few
      * @param notes receives messages for the operator
      */
-    public Annotation(AnnotationSettings given, ColumnSettings columns, Optional<AnswerWriter> writer, Consumer<String> notes) {
-        this.settings = new RatingFolder(given.out()).keepsTruncated() ? Config.with(given, Map.of("keep_truncated", true)) : given.continued();
+    public Annotation(AnnotationSettings given, ColumnSettings columns, Optional<AnswerWriter> writer,
+            Consumer<String> notes) {
+        this.settings = new RatingFolder(given.out()).keepsTruncated()
+                ? Config.with(given, Map.of("keep_truncated", true))
+                : given.continued();
         this.rules = settings.rules();
         this.writer = writer;
         this.notes = notes;
@@ -111,7 +114,9 @@ public final class Annotation implements AnnotationService, AutoCloseable {
                 this.annotations = open(folder, task, settings, logs::add, notes);
                 take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
                 mentionCorrections();
-                (task == Task.YES_NO || task == Task.SCALE ? rules.asking(settings.question(), settings.highest()) : rules).write(settings.out());
+                (task == Task.YES_NO || task == Task.SCALE
+                        ? rules.asking(settings.question(), settings.highest())
+                        : rules).write(settings.out());
             }
         } catch (RuntimeException refused) {
             logs.forEach(SyncedLog::close);
@@ -218,7 +223,8 @@ public final class Annotation implements AnnotationService, AutoCloseable {
 
     /** Number of finished judgements. */
     public int done() {
-        return annotations.annotators().values().stream().mapToInt(counts -> counts.getOrDefault(Judgement.State.DONE, 0L).intValue()).sum();
+        return annotations.annotators().values().stream()
+                .mapToInt(counts -> counts.getOrDefault(Judgement.State.DONE, 0L).intValue()).sum();
     }
 
     /** Number of records that still need an annotator. */
@@ -347,7 +353,8 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     @Override public Map<String, Object> undo(String annotator, Optional<String> request) {
         round.ifPresent(Round::touch);
         synchronized (undos) {
-            Judgement last = Optional.ofNullable(undos.get(annotator)).filter(former -> request.equals(Optional.of(former.getKey())))
+            Judgement last = Optional.ofNullable(undos.get(annotator))
+                    .filter(former -> request.equals(Optional.of(former.getKey())))
                     .map(Map.Entry::getValue).or(() -> annotations.undo(annotator))
                     .orElseThrow(() -> ApiException.badRequest("there is nothing to undo"));
             request.ifPresent(id -> undos.put(annotator, Map.entry(id, last)));
@@ -382,10 +389,11 @@ public final class Annotation implements AnnotationService, AutoCloseable {
         Map<Judgement.State, Long> byState = counts.getOrDefault(annotator, Map.of());
         Agreement agreement = annotations.agreement();
         return Json.object("total", records + unanswered, "left", left + unanswered, "pairs", annotations.pairs(),
- "result", Json.orNull(round.flatMap(Round::result)), "mine",
+                "result", Json.orNull(round.flatMap(Round::result)), "mine",
                 byState.getOrDefault(Judgement.State.DONE, 0L), "drafts",
                 byState.getOrDefault(Judgement.State.DRAFT, 0L),
-                "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", trouble.isEmpty() ? news : trouble, "annotators",
+                "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news",
+                trouble.isEmpty() ? news : trouble, "annotators",
                 counts.entrySet().stream().map(each -> Json.object("name", each.getKey(), "done",
                         each.getValue().getOrDefault(Judgement.State.DONE, 0L))).toList(),
                 "round", Json.orNull(round.map(Round::json)),
@@ -417,7 +425,8 @@ public final class Annotation implements AnnotationService, AutoCloseable {
             case "skipped" -> Annotations.Queue.SKIPPED;
             default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft, skipped or held");
         };
-        return annotations.next(annotator, chosen).map(item -> view(item, annotator, annotations.entered(item.id(), annotator)))
+        return annotations.next(annotator, chosen)
+                .map(item -> view(item, annotator, annotations.entered(item.id(), annotator)))
                 .orElseGet(() -> Json.object("item", Json.orNull(Optional.empty()), "waiting", unanswered() > 0,
                         "complete", isComplete(), "held", annotations.needing(annotator), "status", status(annotator)));
     }
@@ -436,7 +445,8 @@ public final class Annotation implements AnnotationService, AutoCloseable {
     @Override public Optional<String> judge(String annotator, Fields form) {
         round.ifPresent(Round::touch);
         Item item = annotations.require(form.requiredText("item"));
-        Judgement judgement = JudgementForm.read(form, item, annotator, annotations.order(item, annotator), task, settings.highest());
+        Judgement judgement = JudgementForm.read(form, item, annotator, annotations.order(item, annotator), task,
+                settings.highest());
         try {
             annotations.submit(corrections.map(all -> all.complete(judgement)).orElse(judgement),
                     form.text("replaces"));

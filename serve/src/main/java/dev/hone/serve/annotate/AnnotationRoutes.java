@@ -34,7 +34,8 @@ public final class AnnotationRoutes {
                 Route.post("/annotate/judge", "Stores an annotation, and returns the next record. Body: a unique `id`,"
                         + " `annotator`, the record's `item` and `replaces`, and `state` (`done`, `draft` or"
                         + " `skipped`). The task needs `text`, `scores`, `all_bad` or `groups`: `[[1], [0]]` prefers"
-                        + " the second answer, and `[[0, 1]]` is a tie. A late annotation gets a `notice`.", request -> {
+                        + " the second answer, and `[[0, 1]]` is a tie. A late annotation gets a `notice`.",
+                        request -> {
                             Fields form = request.json();
                             AnnotationService service = of.apply(request);
                             Optional<String> notice = service.judge(annotator(form.text("annotator")), form);
@@ -42,10 +43,13 @@ public final class AnnotationRoutes {
                             notice.ifPresent(text -> next.put("notice", text));
                             return Response.json(next);
                         }),
-                Route.post("/annotate/undo", "Takes the latest annotation back. Body: `annotator`, and optionally a unique `id`.", request -> {
-                    Fields form = request.json();
-                    return Response.json(of.apply(request).undo(annotator(form.text("annotator")), form.text("id")));
-                }),
+                Route.post("/annotate/undo",
+                        "Takes the latest annotation back. Body: `annotator`, and optionally a unique `id`.",
+                        request -> {
+                            Fields form = request.json();
+                            return Response
+                                    .json(of.apply(request).undo(annotator(form.text("annotator")), form.text("id")));
+                        }),
                 Route.post("/annotate/finish", "Ends a round with the ratings so far. Body: `annotator`.", request -> {
                     Fields form = request.json();
                     of.apply(request).finish(annotator(form.text("annotator")), form.text("round"));

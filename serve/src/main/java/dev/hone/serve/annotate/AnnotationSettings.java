@@ -77,8 +77,11 @@ public record AnnotationSettings(
         String remedy = "The labels in " + out + " answer that. Leave this flag out, or use another out folder.";
         new Checks().require(!labelled || question.isEmpty() || question.equals(former.text()), "question", question,
                 former.text().isEmpty() ? "the usual question" : "\"" + former.text() + "\"", remedy)
-                .require(!labelled || scale.orElse(former.scale()) == former.scale(), "scale", highest(), String.valueOf(former.scale()), remedy).done();
-        return Config.with(this, Map.of("question", question.isEmpty() ? former.text() : question, "scale", scale.orElse(former.scale())));
+                .require(!labelled || scale.orElse(former.scale()) == former.scale(), "scale", highest(),
+                        String.valueOf(former.scale()), remedy)
+                .done();
+        return Config.with(this, Map.of("question", question.isEmpty() ? former.text() : question, "scale",
+                scale.orElse(former.scale())));
     }
 
     boolean hasDefaultOut() { return out.equals(Path.of(OUT)); }

@@ -38,7 +38,6 @@ final class Annotations {
     private final Set<String> seen = new HashSet<>();
     /** The finished judgements that later ones have replaced, by the ids of these. */
     private final Map<String, Judgement> replaced = new HashMap<>();
-    
 
     /** The records from which an annotator takes the next one. {@code HELD} adds those that others have open. */
     enum Queue {
@@ -74,12 +73,15 @@ final class Annotations {
         switch (judgement.state()) {
             case UNDONE -> undone.put(List.of(judgement.annotator(), id), judgement);
             case DRAFT, SKIPPED -> postponed(judgement.annotator(), judgement.state()).add(id);
-            case DONE -> {}
+            case DONE -> {
+            }
         }
         if (judgement.state() != Judgement.State.UNDONE) { past(judgement.annotator()).add(id); }
     }
 
-    private SequencedSet<String> past(String annotator) { return finished.computeIfAbsent(annotator, _ -> new LinkedHashSet<>()); }
+    private SequencedSet<String> past(String annotator) {
+        return finished.computeIfAbsent(annotator, _ -> new LinkedHashSet<>());
+    }
 
     private SequencedSet<String> postponed(String annotator, Judgement.State state) {
         return postponed.computeIfAbsent(List.of(annotator, state), _ -> new LinkedHashSet<>());
@@ -97,9 +99,12 @@ final class Annotations {
             roots.addAll(more);
             int known = items.size();
             more.forEach(root -> trees.grow(root, this::done, items));
-            items.sequencedValues().reversed().stream().limit(items.size() - known).toList().reversed().forEach(item -> tally.update(item, List.of(), of(item.id())));
+            items.sequencedValues().reversed().stream().limit(items.size() - known).toList().reversed()
+                    .forEach(item -> tally.update(item, List.of(), of(item.id())));
         } else {
-            more.forEach(item -> { if (items.putIfAbsent(item.id(), item) == null) { tally.update(item, List.of(), of(item.id())); } });
+            more.forEach(item -> {
+                if (items.putIfAbsent(item.id(), item) == null) { tally.update(item, List.of(), of(item.id())); }
+            });
         }
     }
 
@@ -157,7 +162,9 @@ final class Annotations {
     synchronized Agreement agreement() { return tally.agreement(); }
 
     /** Whether enough people have finished or skipped each record. */
-    synchronized boolean isSettled() { return tally.isSettled(); }
+    synchronized boolean isSettled() {
+        return tally.isSettled();
+    }
 
     /** Whether somebody has opened a record that lacks judgements. */
     synchronized boolean isBeingRated() {
@@ -166,14 +173,18 @@ final class Annotations {
     }
 
     /** The number of records that need this annotator, including those that others have open. */
-    synchronized long needing(String annotator) { return tally.countNeeding(annotator); }
+    synchronized long needing(String annotator) {
+        return tally.countNeeding(annotator);
+    }
 
     private Stream<Item> queue(Queue queue, String annotator) {
         return switch (queue) {
-            case DRAFT, SKIPPED -> postponed(annotator, Judgement.State.valueOf(queue.name())).stream().flatMap(id -> find(id).stream());
+            case DRAFT, SKIPPED ->
+                postponed(annotator, Judgement.State.valueOf(queue.name())).stream().flatMap(id -> find(id).stream());
             case HELD -> tally.needing(annotator);
             case OPEN -> tally.needing(annotator)
-                    .filter(item -> open.isOpen(item.id(), annotator) || done(item.id()).size() + open.others(item.id(), annotator) < wanted);
+                    .filter(item -> open.isOpen(item.id(), annotator)
+                            || done(item.id()).size() + open.others(item.id(), annotator) < wanted);
         };
     }
 
@@ -203,7 +214,8 @@ final class Annotations {
             throw ApiException.of(409, "You have already stored that record in another window, and that entry stays."
                     + " To change it, open it under My latest records.").code("stale_record");
         }
-        boolean surplus = task != Task.REVIEW && judgement.state() == Judgement.State.DONE && done(judgement.item()).size() >= wanted
+        boolean surplus = task != Task.REVIEW && judgement.state() == Judgement.State.DONE
+                && done(judgement.item()).size() >= wanted
                 && done(judgement.item()).stream().noneMatch(each -> each.annotator().equals(judgement.annotator()));
         if (surplus) { // it could cancel the rating of the person who has taken the record over
             store(judgement.repeated(Judgement.State.DRAFT, clock.instant()));
@@ -244,5 +256,7 @@ final class Annotations {
     }
 
     /** Number of judgements in each state by annotator. */
-    synchronized Map<String, Map<Judgement.State, Long>> annotators() { return tally.annotators(); }
+    synchronized Map<String, Map<Judgement.State, Long>> annotators() {
+        return tally.annotators();
+    }
 }

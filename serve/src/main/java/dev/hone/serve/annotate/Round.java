@@ -60,16 +60,21 @@ final class Round {
     }
 
     /** A sentence for a rater if the run has already used the ratings of this round. */
-    synchronized Optional<String> lateness() { return Optional.of(late(compares)).filter(_ -> finished || folder.usedAt().isPresent()); }
+    synchronized Optional<String> lateness() {
+        return Optional.of(late(compares)).filter(_ -> finished || folder.usedAt().isPresent());
+    }
 
     static String late(boolean compares) {
         return "This round had ended before your rating arrived. The rating is stored, "
-                + (compares ? "but the result counts it only after the run is resumed." : "but only a further run with --previous will learn it.");
+                + (compares
+                        ? "but the result counts it only after the run is resumed."
+                        : "but only a further run with --previous will learn it.");
     }
 
     /** The headline of the run, once it has used this comparison. */
     Optional<String> result() {
-        return folder.usedAt().filter(_ -> compares).flatMap(_ -> new AnnotationFolder(folder.path()).run()).flatMap(RunVerdict::read).map(RunVerdict::headline);
+        return folder.usedAt().filter(_ -> compares).flatMap(_ -> new AnnotationFolder(folder.path()).run())
+                .flatMap(RunVerdict::read).map(RunVerdict::headline);
     }
 
     static ApiException ended() { return ApiException.of(409, "This round of ratings has already ended."); }

@@ -33,10 +33,13 @@ final class RowFile {
     /** False after another program has changed the file. */
     boolean isIntact() { return path.toFile().length() == end(); }
 
-    private long end() { return spans.isEmpty() ? 0 : spans.lastEntry().getValue().start + spans.lastEntry().getValue().bytes; }
+    private long end() {
+        return spans.isEmpty() ? 0 : spans.lastEntry().getValue().start + spans.lastEntry().getValue().bytes;
+    }
 
     private static byte[] lines(List<Map<String, Object>> all) {
-        return all.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
+        return all.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private void note(Object key, byte[] lines, int count) {

@@ -94,7 +94,8 @@ public final class RunRounds implements AnnotationService {
                 .findFirst().orElseThrow(() -> Annotations.missing(item));
         boolean ended = folder.open() == 0 && form.requiredText("state").equals("done");
         try (Annotation other = Annotation.of(folder, notes)) {
-            return other.judge(annotator, form).or(() -> Optional.of(Round.late(folder.isComparison())).filter(_ -> ended));
+            return other.judge(annotator, form)
+                    .or(() -> Optional.of(Round.late(folder.isComparison())).filter(_ -> ended));
         } catch (ConfigException inUse) {
             throw ApiException.of(503, "the annotation could not be stored: " + inUse.getMessage());
         }

@@ -51,11 +51,14 @@ final class Tally {
     private int count(Item item, int place, List<Judgement> all, int sign) {
         for (Judgement each : all) {
             judged.computeIfAbsent(each.annotator(), _ -> new BitSet()).set(place, sign > 0);
-            states.computeIfAbsent(each.annotator(), _ -> new EnumMap<>(Judgement.State.class)).merge(each.state(), (long) sign, Long::sum);
+            states.computeIfAbsent(each.annotator(), _ -> new EnumMap<>(Judgement.State.class)).merge(each.state(),
+                    (long) sign, Long::sum);
         }
         List<Judgement> done = all.stream().filter(each -> each.state() == Judgement.State.DONE).toList();
         agreement.add(done, item.answers().size(), sign);
-        if (task == Task.RANK && !done.isEmpty()) { pairs += sign * Ranking.byPeople(AnswerSet.of(item), item, done).pairs(keepTruncated).size(); }
+        if (task == Task.RANK && !done.isEmpty()) {
+            pairs += sign * Ranking.byPeople(AnswerSet.of(item), item, done).pairs(keepTruncated).size();
+        }
         return done.size();
     }
 
@@ -81,7 +84,9 @@ final class Tally {
     /** The number of judgements in each state, for each annotator who has any. */
     Map<String, Map<Judgement.State, Long>> annotators() {
         Map<String, Map<Judgement.State, Long>> copy = new TreeMap<>();
-        states.forEach((name, counts) -> { if (counts.values().stream().anyMatch(count -> count > 0)) { copy.put(name, Map.copyOf(counts)); } });
+        states.forEach((name, counts) -> {
+            if (counts.values().stream().anyMatch(count -> count > 0)) { copy.put(name, Map.copyOf(counts)); }
+        });
         return copy;
     }
 }

@@ -31,7 +31,8 @@ final class TrainingFiles {
      * @param sets the tool calls and further columns of some records, by id
      * @param retired rated records that the page no longer shows
      */
-    TrainingFiles(AnnotationSettings settings, Task task, Annotations annotations, Map<String, AnswerSet> sets, List<Item> retired) {
+    TrainingFiles(AnnotationSettings settings, Task task, Annotations annotations, Map<String, AnswerSet> sets,
+            List<Item> retired) {
         this.settings = settings;
         this.task = task;
         this.annotations = annotations;
@@ -49,7 +50,8 @@ final class TrainingFiles {
         List<Item> changed = annotations.takeChanged().stream().flatMap(id -> annotations.find(id).stream()).toList();
         boolean whole = !current || tidy && (patched || !changed.isEmpty());
         if (!whole && changed.isEmpty()) { return Map.of(); }
-        whole |= task == Task.TREE || task == Task.SCALE && !lists && changed.stream().anyMatch(item -> item.answers().size() > 1)
+        whole |= task == Task.TREE
+                || task == Task.SCALE && !lists && changed.stream().anyMatch(item -> item.answers().size() > 1)
                 || !files.values().stream().allMatch(RowFile::isIntact);
         current = false;
         if (whole) {
@@ -88,7 +90,8 @@ final class TrainingFiles {
         if (task == Task.TREE) {
             add.accept(task, Trees.rows(annotations));
         } else {
-            List<Item> rated = Stream.concat(retired.stream(), annotations.items().stream()).filter(item -> !annotations.done(item.id()).isEmpty()).toList();
+            List<Item> rated = Stream.concat(retired.stream(), annotations.items().stream())
+                    .filter(item -> !annotations.done(item.id()).isEmpty()).toList();
             lists = rated.stream().anyMatch(item -> item.answers().size() > 1);
             groups.clear();
             rated.forEach(this::join);

@@ -41,7 +41,8 @@ final class TrainingRows {
      *
      * @param lists whether any record has several answers. Otherwise scores are no lists.
      */
-    static Map<String, List<Map<String, Object>>> of(AnnotationSettings settings, Task task, Map<String, AnswerSet> sets, boolean lists,
+    static Map<String, List<Map<String, Object>>> of(AnnotationSettings settings, Task task,
+            Map<String, AnswerSet> sets, boolean lists,
             Map<Item, List<Judgement>> judged) {
         TrainingRows rows = new TrainingRows(task, settings, sets, lists);
         judged.forEach(rows::count);
@@ -69,7 +70,6 @@ final class TrainingRows {
     }
 
     private void count(Item item, List<Judgement> done) {
-        
         for (Judgement each : done) {
             if (each.scores().size() != item.answers().size()) { continue; }
             for (int i = 0; i < each.scores().size(); i++) {

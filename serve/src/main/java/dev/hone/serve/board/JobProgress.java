@@ -46,7 +46,9 @@ public record JobProgress(List<Stage> stages, double secondsLeft, double reached
 
     /** The share of the job that is done. Without a record of it, the stages count equally. */
     double share() {
-        return reached >= 0 ? reached : stages.stream().mapToDouble(each -> each.isOver() ? 1 : Math.max(0, each.share)).average().orElse(0);
+        return reached >= 0
+                ? reached
+                : stages.stream().mapToDouble(each -> each.isOver() ? 1 : Math.max(0, each.share)).average().orElse(0);
     }
 
     /** @param current the state of the stage that has begun, because a killed process cannot update its file */

@@ -182,7 +182,8 @@ final class ListedRun {
 
     /** When the run's records have last changed, in milliseconds since 1970. */
     long changed() {
-        return Stream.of(folder.manifest(), folder.verdict(), folder.root().resolve(JobProgress.FILE)).mapToLong(file -> file.toFile().lastModified()).max().orElse(0);
+        return Stream.of(folder.manifest(), folder.verdict(), folder.root().resolve(JobProgress.FILE))
+                .mapToLong(file -> file.toFile().lastModified()).max().orElse(0);
     }
 
     /** Whether the run has its model, and nothing is left to resume. */
@@ -212,8 +213,11 @@ final class ListedRun {
         Optional<ProcessHandle> process = about.hasEnded() ? Optional.empty() : process();
         boolean fresh = metrics.time().isAfter(Instant.now().minus(FRESH));
         boolean running = process.isPresent() || fresh && !about.hasEnded();
-        String state = started.orElseGet(() -> running ? "running" : job().filter(JobProgress::hasFailed).isPresent() ? "failed"
- : isFinished() && !isInterrupted() ? "finished" : "stopped");
+        String state = started.orElseGet(() -> running
+                ? "running"
+                : job().filter(JobProgress::hasFailed).isPresent()
+                        ? "failed"
+                        : isFinished() && !isInterrupted() ? "finished" : "stopped");
         Map<String, Double> latest = new LinkedHashMap<>();
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         long changed = Math.max(metrics.time().toEpochMilli(), judged.time().toEpochMilli());

@@ -183,7 +183,9 @@ public final class RunStarter {
         Files.deleteIfExists(out.resolve(FAILED));
         Process process = start(words, out.resolve(RunFinder.LOG));
         started.put(out, process);
-        var _ = process.onExit().thenRun(() -> { if (hasFailed(process, out)) { AtomicFiles.replace(out.resolve(FAILED), new byte[0]); } });
+        var _ = process.onExit().thenRun(() -> {
+            if (hasFailed(process, out)) { AtomicFiles.replace(out.resolve(FAILED), new byte[0]); }
+        });
     }
 
     private static boolean hasFailed(Process ended, Path out) {
@@ -250,8 +252,13 @@ public final class RunStarter {
             return Optional.of("failed").filter(_ -> failed > run.changed() && run.process().isEmpty());
         }
         if (process.isAlive()) {
-            return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation() || run.job().isPresent() ? "running" : "starting");
+            return Optional.of(
+                    run.process().isPresent() || run.model().isPresent() || run.isEvaluation() || run.job().isPresent()
+                            ? "running"
+                            : "starting");
         }
-        return hasFailed(process, out) ? Optional.of("failed") : Optional.of("stopped").filter(_ -> process.exitValue() != 0 && !run.hasResult());
+        return hasFailed(process, out)
+                ? Optional.of("failed")
+                : Optional.of("stopped").filter(_ -> process.exitValue() != 0 && !run.hasResult());
     }
 }

@@ -193,7 +193,8 @@ public final class ServedModels implements AutoCloseable {
             long created = open().stream().filter(served -> served.name().equals(name)).findFirst()
                     .map(Served::created).orElse(0L);
             all.add(Json.object("id", name, "object", "model", "created", created, "owned_by", "hone", "task",
-                    scores(name) ? "score" : "generate", "images", seesImages(name, folders), "best_of", bestOf.map(BestOf::candidates).orElse(1)));
+                    scores(name) ? "score" : "generate", "images", seesImages(name, folders), "best_of",
+                    bestOf.map(BestOf::candidates).orElse(1)));
         }
         return all;
     }

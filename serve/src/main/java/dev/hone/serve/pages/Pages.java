@@ -15,10 +15,12 @@ public final class Pages {
     private static final Map<String, String> LIBRARIES = Map.of("uplot.js", UPLOT + "uPlot.esm.js", "uplot.css",
             UPLOT + "uPlot.min.css", "markdown-it.js", MARKDOWN);
     private static final List<String> SHARED = List.of("hone.css", "client.js", "dom.js", "exact.js", "stages.js");
-    private static final List<String> CHAT = List.of("chat.css", "chat.js", "chat-state.js", "markdown.js", "markdown-it.js",
+    private static final List<String> CHAT = List.of("chat.css", "chat.js", "chat-state.js", "markdown.js",
+            "markdown-it.js",
             "board.css",
             "board.js", "verdict.js", "curves.js", "uplot.js", "uplot.css");
-    private static final List<String> ANNOTATE = List.of("annotate.css", "annotate.js", "review.js", "round.js", "rating-state.js");
+    private static final List<String> ANNOTATE = List.of("annotate.css", "annotate.js", "review.js", "round.js",
+            "rating-state.js");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");
 
@@ -30,7 +32,8 @@ public final class Pages {
     /** The page of {@link dev.hone.serve.board.Board}, with pages to chat with its models and to rate their answers. */
     public static List<Route> board() {
         return pages(Map.of("/", "board.html", "/chat", "chat.html", "/annotate", "annotate.html"),
-                Stream.of(CHAT, ANNOTATE, List.of("board-page.js", "start.js", "form-state.js", "columns.js", "ratings.js"))
+                Stream.of(CHAT, ANNOTATE,
+                        List.of("board-page.js", "start.js", "form-state.js", "columns.js", "ratings.js"))
                         .flatMap(List::stream).toList());
     }
 

@@ -172,11 +172,14 @@ class AnnotationTest {
                     new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "",
                             Set.of())
                             .order("Bob").stream().map(List.of("good", "bad", "<b>worst</b>")::get).toList())));
-            assertThat(server.post("/annotate/judge", judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")))
+            assertThat(server
+                    .post("/annotate/judge",
+                            judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")))
                     .at("/error/message").asString()).contains("Somebody else", "your drafts");
             assertThat(server.annotation().status("Bob")).containsEntry("drafts", 1L);
         }
-        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(3).noneMatch(pair -> pair.answers().getLast().text().equals("good"));
+        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(3)
+                .noneMatch(pair -> pair.answers().getLast().text().equals("good"));
     }
 
     @Test

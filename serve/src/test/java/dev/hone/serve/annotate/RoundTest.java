@@ -179,7 +179,8 @@ class RoundTest {
         folder.finish();
         rounds.pause();
 
-        assertThat(rounds.judge("late", Fields.parse(Json.MAPPER.writeValueAsBytes(form))).orElseThrow()).contains("had ended", "--previous");
+        assertThat(rounds.judge("late", Fields.parse(Json.MAPPER.writeValueAsBytes(form))).orElseThrow())
+                .contains("had ended", "--previous");
         assertThat(folder.rated()).hasSize(1);
     }
 
@@ -197,7 +198,9 @@ class RoundTest {
     @Test
     void winnersThatAreCutOffCannotEndARoundUnlessTheyAreKept() {
         List<AnswerSet> sets = IntStream.range(0, 6).mapToObj(i -> new AnswerSet(List.of(Message.user("q" + i)),
-                Stream.of("a", "b").map(text -> new AnswerSet.Answer(RatingFolder.MODEL, Message.assistant(text), true)).toList(), Map.of())).toList();
+                Stream.of("a", "b").map(text -> new AnswerSet.Answer(RatingFolder.MODEL, Message.assistant(text), true))
+                        .toList(),
+                Map.of())).toList();
         RatingFolder folder = new RatingFolder(run.resolve("ratings/rate"));
         folder.ask(sets);
         try (Annotation page = Annotation.of(folder, _ -> {})) {

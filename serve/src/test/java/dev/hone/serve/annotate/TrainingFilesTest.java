@@ -42,7 +42,10 @@ class TrainingFilesTest {
         Map<String, List<String>> all = new TreeMap<>();
         for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "trees")) {
             Path file = folder.resolve(name + ".jsonl");
-            all.put(name, Files.exists(file) ? Files.readAllLines(file).stream().map(String::stripLeading).sorted().toList() : List.of());
+            all.put(name,
+                    Files.exists(file)
+                            ? Files.readAllLines(file).stream().map(String::stripLeading).sorted().toList()
+                            : List.of());
         }
         return all;
     }
@@ -52,10 +55,12 @@ class TrainingFilesTest {
     void patchedFilesAndCountsEqualThoseOfANewStart(Task task) throws IOException {
         Random random = new Random(task.text().length());
         AnnotationSettings settings = settings(Map.of("annotators_per_record", 3));
-        List<Item> items = IntStream.range(0, 8).mapToObj(i -> Item.of(List.of(Message.user("q" + i % 5)), List.of("same", "ä" + i), "")).toList();
+        List<Item> items = IntStream.range(0, 8)
+                .mapToObj(i -> Item.of(List.of(Message.user("q" + i % 5)), List.of("same", "ä" + i), "")).toList();
         try (SyncedLog log = SyncedLog.open(folder.resolve("log"), _ -> {}, _ -> {})) {
             Function<List<Judgement>, Annotations> open = former -> {
-                Annotations store = new Annotations(task, settings, InstantSource.system(), _ -> log, new OpenRecords(folder.resolve("open")), former);
+                Annotations store = new Annotations(task, settings, InstantSource.system(), _ -> log,
+                        new OpenRecords(folder.resolve("open")), former);
                 store.add(items);
                 return store;
             };
@@ -67,8 +72,12 @@ class TrainingFilesTest {
                 if (random.nextInt(4) == 0) {
                     store.undo(name);
                 } else {
-                    store.submit(new Judgement("" + step, items.get(random.nextInt(items.size())).id(), name, Instant.EPOCH, Judgement.State.DONE,
-                            List.of(List.of(best), List.of(1 - best)), false, random.nextBoolean() ? "" : "written " + step, List.of(1.0 * best, 1.0), 0), Optional.empty());
+                    store.submit(
+                            new Judgement("" + step, items.get(random.nextInt(items.size())).id(), name, Instant.EPOCH,
+                                    Judgement.State.DONE,
+                                    List.of(List.of(best), List.of(1 - best)), false,
+                                    random.nextBoolean() ? "" : "written " + step, List.of(1.0 * best, 1.0), 0),
+                            Optional.empty());
                 }
                 files.update(false);
             }
@@ -76,26 +85,33 @@ class TrainingFilesTest {
             Annotations again = open.apply(items.stream().flatMap(item -> store.done(item.id()).stream()).toList());
             new TrainingFiles(settings, task, again, Map.of(), List.of()).update(true);
 
-            assertThat(patched).isEqualTo(rows()).extractingByKey("trees").asInstanceOf(InstanceOfAssertFactories.LIST).hasSizeGreaterThan(4);
+            assertThat(patched).isEqualTo(rows()).extractingByKey("trees").asInstanceOf(InstanceOfAssertFactories.LIST)
+                    .hasSizeGreaterThan(4);
             assertThat(List.of(store.left(), store.pairs(), store.agreement().compared(), store.needing("rater0")))
-                    .isEqualTo(List.of(again.left(), again.pairs(), again.agreement().compared(), again.needing("rater0")));
+                    .isEqualTo(List.of(again.left(), again.pairs(), again.agreement().compared(),
+                            again.needing("rater0")));
         }
     }
 
     @Test
     void aFolderKeepsItsQuestionAndItsScale() throws IOException {
         Path data = Files.writeString(folder.resolve("data.txt.jsonl"), "{\"prompt\": \"p\", \"completion\": \"c\"}\n");
-        Function<Map<String, Object>, Annotation> open = more -> new Annotation(Config.with(settings(Map.of("out", folder + "/out", "task", "scale",
-                "data", List.of(data.toString()))), more), ColumnSettings.defaults(), Optional.empty(), _ -> {});
+        Function<Map<String, Object>, Annotation> open = more -> new Annotation(
+                Config.with(settings(Map.of("out", folder + "/out", "task", "scale",
+                        "data", List.of(data.toString()))), more),
+                ColumnSettings.defaults(), Optional.empty(), _ -> {});
         try (Annotation first = open.apply(Map.of("question", "How rude is it?", "scale", 3))) {
-            first.judge("Ada", Fields.parse(Json.MAPPER.writeValueAsBytes(Json.object("id", "1", "state", "done", "scores", List.of(3), "item",
-                    first.next("Ada", Optional.empty()).get("item")))));
+            first.judge("Ada",
+                    Fields.parse(Json.MAPPER
+                            .writeValueAsBytes(Json.object("id", "1", "state", "done", "scores", List.of(3), "item",
+                                    first.next("Ada", Optional.empty()).get("item")))));
         }
 
         try (Annotation again = open.apply(Map.of())) {
             assertThat(again.about()).containsEntry("question", "How rude is it?").containsEntry("scale", 3);
         }
-        assertThatThrownBy(() -> open.apply(Map.of("question", "How kind is it?"))).hasMessageContainingAll("How rude is it?", "another out folder");
+        assertThatThrownBy(() -> open.apply(Map.of("question", "How kind is it?")))
+                .hasMessageContainingAll("How rude is it?", "another out folder");
         assertThatThrownBy(() -> open.apply(Map.of("scale", 5))).hasMessageContaining("expected 3");
     }
 }

@@ -122,17 +122,21 @@ class BestOfRoutesTest {
     void aCompletionCountsAllCandidatesAndReportsTheLogProbsOfItsRequest() throws IOException {
         String body = "{'prompt': 'Hi', 'max_tokens': 5, 'temperature': 0, 'logprobs': 1, ";
         String first = "/choices/0/logprobs/top_logprobs/0";
-        Function<JsonNode, Double> highest = answer -> answer.at(first).valueStream().mapToDouble(JsonNode::asDouble).max().orElseThrow();
+        Function<JsonNode, Double> highest = answer -> answer.at(first).valueStream().mapToDouble(JsonNode::asDouble)
+                .max().orElseThrow();
 
-        assertThat(server.json("/v1/completions", body + "'n': 2, 'best_of': 4}").at("/usage/completion_tokens").asInt()).isEqualTo(4 * 5);
+        assertThat(
+                server.json("/v1/completions", body + "'n': 2, 'best_of': 4}").at("/usage/completion_tokens").asInt())
+                .isEqualTo(4 * 5);
         assertThat(highest.apply(server.json("/v1/completions", body + "'best_of': 4}")))
                 .isCloseTo(highest.apply(server.json("/v1/completions", body + "'best_of': 1}")), within(1e-4));
     }
 
     @Test
     void theScorerGetsTheTurnsOfAFormattedPromptAndCandidatesThatDiffer() throws IOException {
-        server.json("/v1/completions", "{'prompt': '<|im_start|>system\\nBe brief.<|im_end|>\\n<|im_start|>user\\nHi<|im_end|>\\n<|im_start|>assistant\\n',"
-                + " 'max_tokens': 5, 'temperature': 1, 'top_k': 1}");
+        server.json("/v1/completions",
+                "{'prompt': '<|im_start|>system\\nBe brief.<|im_end|>\\n<|im_start|>user\\nHi<|im_end|>\\n<|im_start|>assistant\\n',"
+                        + " 'max_tokens': 5, 'temperature': 1, 'top_k': 1}");
 
         assertThat(asked.getLast().messages()).containsExactly(Message.system("Be brief."), Message.user("Hi"));
         assertThat(scored.getLast()).hasSize(4);

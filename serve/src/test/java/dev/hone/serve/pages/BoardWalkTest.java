@@ -61,12 +61,15 @@ class BoardWalkTest {
     }
 
     private void serve(int port) {
-        RunStarter starter = new RunStarter(folder, folder, Run.class.getName(), words -> String.join(" ", words), List.of(), words -> {
-            if (words.toString().contains("unplanned")) { throw new DataException("no row fits"); }
-            return List.of(Notice.info("a plan"));
-        });
+        RunStarter starter = new RunStarter(folder, folder, Run.class.getName(), words -> String.join(" ", words),
+                List.of(), words -> {
+                    if (words.toString().contains("unplanned")) { throw new DataException("no row fits"); }
+                    return List.of(Notice.info("a plan"));
+                });
         server = WebServer.start(Config.with(ServerSettings.local(), Map.of("port", port)), Optional.empty(),
-                Stream.concat(Pages.board().stream(), new Board(folder, Optional.of(starter)).routes().stream()).toList(), _ -> {}, PathKeys.NONE);
+                Stream.concat(Pages.board().stream(), new Board(folder, Optional.of(starter)).routes().stream())
+                        .toList(),
+                _ -> {}, PathKeys.NONE);
     }
 
     private void openForm(Page tab) {
@@ -82,7 +85,10 @@ class BoardWalkTest {
         tab.getByLabel("Upload a file").setInputFiles(new FilePayload(kind + "-rows.jsonl", "text/plain",
                 "{\"prompt\": \"Hi\", \"completion\": \"Hello\"}\n".getBytes(StandardCharsets.UTF_8)));
         files.put(tab, kind);
-        walk.expect("the end of the upload", () -> tab.locator("#form").textContent().contains(kind.isEmpty() ? "does not answer" : kind.equals("unplanned") ? "no row fits" : "a plan"), true);
+        walk.expect("the end of the upload",
+                () -> tab.locator("#form").textContent().contains(
+                        kind.isEmpty() ? "does not answer" : kind.equals("unplanned") ? "no row fits" : "a plan"),
+                true);
     }
 
     private void start(Page tab) {
@@ -114,12 +120,15 @@ class BoardWalkTest {
         walk.expect("the states", () -> tab.locator(".runs .state").allTextContents().stream().sorted().toList(),
                 runs.values().stream().map(kind -> kind.equals("failing") ? "failed" : "finished").sorted().toList());
         runs.forEach((name, kind) -> walk.expect("the data of " + name,
-                () -> Json.MAPPER.readTree(folder.resolve(name + "/run-form.json")).at("/settings/data").asString().contains(kind + "-rows"), true));
+                () -> Json.MAPPER.readTree(folder.resolve(name + "/run-form.json")).at("/settings/data").asString()
+                        .contains(kind + "-rows"),
+                true));
     }
 
     private void check(Page tab) {
         String kind = files.get(tab);
-        walk.expect("the field", () -> tab.locator("[data-key=data] input[type=text]").inputValue().replaceAll(".*/(\\d+-)?|-rows.*", ""), kind);
+        walk.expect("the field", () -> tab.locator("[data-key=data] input[type=text]").inputValue()
+                .replaceAll(".*/(\\d+-)?|-rows.*", ""), kind);
         walk.expect("Start", Walk.button(tab, "Start")::isEnabled, kind.matches("good|failing"));
     }
 
@@ -129,7 +138,8 @@ class BoardWalkTest {
             walk.run(12, tab -> {
                 tab.navigate(server.url());
                 openForm(tab);
-            }, Map.of("upload", tab -> upload(tab, walk.pick(List.of("good", "unplanned", "failing"))), "upload through a cut", tab -> upload(tab, ""),
+            }, Map.of("upload", tab -> upload(tab, walk.pick(List.of("good", "unplanned", "failing"))),
+                    "upload through a cut", tab -> upload(tab, ""),
                     "start", this::start, "restart and reload", this::restart, "escape", tab -> {
                         tab.locator("[data-key=model] input").press("Escape");
                         walk.press(tab, "Start a run");

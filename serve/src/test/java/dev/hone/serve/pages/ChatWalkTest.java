@@ -51,9 +51,13 @@ class ChatWalkTest {
     private static Response reply(Request request) throws IOException {
         JsonNode body = request.json().json();
         JsonNode first = body.at("/messages/0");
-        String text = String.join(" ", body.path("model").asString(), body.path("messages").get(body.path("messages").size() - 1).path("content").asString(),
+        String text = String.join(" ", body.path("model").asString(),
+                body.path("messages").get(body.path("messages").size() - 1).path("content").asString(),
                 "under", first.path("role").asString().equals("system") ? first.path("content").asString() : "none");
-        return Response.text("text/event-stream", "data: " + Json.text(Map.of("choices", List.of(Map.of("delta", Map.of("content", text), "finish_reason", "stop")))) + "\n\n");
+        return Response.text("text/event-stream",
+                "data: " + Json.text(
+                        Map.of("choices", List.of(Map.of("delta", Map.of("content", text), "finish_reason", "stop"))))
+                        + "\n\n");
     }
 
     private void ask(Page tab, boolean fails) {
@@ -65,7 +69,10 @@ class ChatWalkTest {
         if (walk.random.nextBoolean()) { reload(tab); }
         for (int side = 0; side < chat.columns.size(); side++) {
             String model = tab.getByLabel("Model", new Page.GetByLabelOptions().setExact(true)).nth(side).inputValue();
-            chat.columns.get(side).addAll(List.of("You: " + question, model + ": " + (cut ? "" : model + " " + question + " under " + (chat.system.isEmpty() ? "none" : chat.system))));
+            chat.columns.get(side)
+                    .addAll(List.of("You: " + question, model + ": " + (cut
+                            ? ""
+                            : model + " " + question + " under " + (chat.system.isEmpty() ? "none" : chat.system))));
         }
         walk.press(tab, "Send");
     }
@@ -76,7 +83,8 @@ class ChatWalkTest {
     }
 
     private void save(Page tab) {
-        List<String> replies = chats.get(tab).columns.getFirst().stream().filter(turn -> turn.contains("under")).toList();
+        List<String> replies = chats.get(tab).columns.getFirst().stream().filter(turn -> turn.contains("under"))
+                .toList();
         if (replies.isEmpty()) { return; }
         int index = walk.random.nextInt(replies.size());
         walk.press(Walk.button(tab, "Save as data").nth(index));
@@ -104,7 +112,8 @@ class ChatWalkTest {
         tab.locator("#settings summary").click();
         tab.locator("#system").fill(chats.get(tab).system);
         tab.locator("#settings summary").click();
-        tab.getByLabel("Model", new Page.GetByLabelOptions().setExact(true)).first().selectOption(walk.pick(List.of("zeta", "alpha")));
+        tab.getByLabel("Model", new Page.GetByLabelOptions().setExact(true)).first()
+                .selectOption(walk.pick(List.of("zeta", "alpha")));
     }
 
     private void delete(Page tab) {
@@ -116,18 +125,22 @@ class ChatWalkTest {
     }
 
     private List<String> rows(Page tab) {
-        return Json.MAPPER.readTree((String) tab.evaluate("localStorage.getItem('hone-rows') ?? '[]'")).valueStream().map(row -> {
-            String kind = row.has("chosen") ? "chosen" : "messages";
-            String reply = row.path(kind).get(row.path(kind).size() - 1).path("content").asString();
-            JsonNode first = row.path(row.has("chosen") ? "prompt" : kind).path(0);
-            return kind + " " + reply.replaceFirst("\\w+$", first.path("role").asString().equals("system") ? first.path("content").asString() : "none");
-        }).sorted().toList();
+        return Json.MAPPER.readTree((String) tab.evaluate("localStorage.getItem('hone-rows') ?? '[]'")).valueStream()
+                .map(row -> {
+                    String kind = row.has("chosen") ? "chosen" : "messages";
+                    String reply = row.path(kind).get(row.path(kind).size() - 1).path("content").asString();
+                    JsonNode first = row.path(row.has("chosen") ? "prompt" : kind).path(0);
+                    return kind + " " + reply.replaceFirst("\\w+$",
+                            first.path("role").asString().equals("system") ? first.path("content").asString() : "none");
+                }).sorted().toList();
     }
 
     private void check(Page tab) {
-        walk.expect("the turns", () -> tab.evaluate("""
-                [...document.querySelectorAll('.column')].map(column => [...column.querySelectorAll('.turn')]
-                    .map(turn => turn.querySelector('.author').textContent + ': ' + turn.querySelector('.words').textContent))"""), chats.get(tab).columns);
+        walk.expect("the turns", () -> tab.evaluate(
+                """
+                        [...document.querySelectorAll('.column')].map(column => [...column.querySelectorAll('.turn')]
+                            .map(turn => turn.querySelector('.author').textContent + ': ' + turn.querySelector('.words').textContent))"""),
+                chats.get(tab).columns);
         walk.expect("the end of the reply", tab.locator("#send")::isVisible, true);
         walk.expect("the saved rows", () -> rows(tab), List.copyOf(saved));
         walk.expect("their shown number", tab.locator("#rows li")::count, saved.size());
@@ -135,14 +148,17 @@ class ChatWalkTest {
 
     private void run() {
         List<Route> routes = List.of(Route.post("/v1/chat/completions", "", ChatWalkTest::reply),
-                Route.get("/v1/models", _ -> Response.json(Map.of("data", List.of(Map.of("id", "zeta"), Map.of("id", "alpha"))))));
-        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(Pages.routes().stream(), routes.stream()).toList(),
+                Route.get("/v1/models",
+                        _ -> Response.json(Map.of("data", List.of(Map.of("id", "zeta"), Map.of("id", "alpha"))))));
+        try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
+                Stream.concat(Pages.routes().stream(), routes.stream()).toList(),
                 _ -> {}, PathKeys.NONE)) {
             walk.run(30, tab -> {
                 chats.put(tab, new Chat());
                 tab.navigate(server.url());
                 check(tab);
-            }, Map.of("ask", tab -> ask(tab, false), "ask through a cut", tab -> ask(tab, true), "save", this::save, "compare", this::compare,
+            }, Map.of("ask", tab -> ask(tab, false), "ask through a cut", tab -> ask(tab, true), "save", this::save,
+                    "compare", this::compare,
                     "change", this::change, "delete", this::delete), this::check);
         }
     }

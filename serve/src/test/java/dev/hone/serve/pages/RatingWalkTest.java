@@ -44,10 +44,13 @@ class RatingWalkTest {
     private record Rating(String prompt, String winner, String text) {}
 
     private static Rating shown(Page tab) {
-        return new Rating(tab.locator(".turn .text").textContent(), String.join("", tab.locator(".best .reply").allTextContents()), tab.locator("#text").inputValue());
+        return new Rating(tab.locator(".turn .text").textContent(),
+                String.join("", tab.locator(".best .reply").allTextContents()), tab.locator("#text").inputValue());
     }
 
-    private void awaitRest(Page tab) { walk.expect("the end of the requests", tab.locator("#record[aria-busy=false] .turn")::count, 1); }
+    private void awaitRest(Page tab) {
+        walk.expect("the end of the requests", tab.locator("#record[aria-busy=false] .turn")::count, 1);
+    }
 
     private Rating enter(Page tab) {
         Locator card = tab.locator(".answer").nth(walk.random.nextInt(2));
@@ -71,7 +74,8 @@ class RatingWalkTest {
         if (counted.stream().noneMatch(each -> each.prompt.equals(rating.prompt))) {
             counted.add(rating);
         } else if (!rating.text.isEmpty()) {
-            walk.expect("the refused text", () -> tab.locator("#refused textarea").all().stream().anyMatch(field -> field.inputValue().equals(rating.text)), true);
+            walk.expect("the refused text", () -> tab.locator("#refused textarea").all().stream()
+                    .anyMatch(field -> field.inputValue().equals(rating.text)), true);
         }
     }
 
@@ -94,13 +98,16 @@ class RatingWalkTest {
     }
 
     private List<String> stored(String file, String pointer) {
-        return Optional.of(folder.resolve("out/" + file + ".jsonl")).filter(Files::exists).map(path -> new String(AtomicFiles.read(path), StandardCharsets.UTF_8)).orElse("").lines().flatMap(line -> TryParse.json(Json.MAPPER, line).stream())
+        return Optional.of(folder.resolve("out/" + file + ".jsonl")).filter(Files::exists)
+                .map(path -> new String(AtomicFiles.read(path), StandardCharsets.UTF_8)).orElse("").lines()
+                .flatMap(line -> TryParse.json(Json.MAPPER, line).stream())
                 .map(row -> row.at(pointer).asString("")).sorted().toList();
     }
 
     private void check(Page tab) {
         awaitRest(tab);
-        walk.expect("the winners", () -> stored("rankings", "/answers/0"), counted.stream().map(Rating::winner).sorted().toList());
+        walk.expect("the winners", () -> stored("rankings", "/answers/0"),
+                counted.stream().map(Rating::winner).sorted().toList());
         walk.expect("the demonstrations", () -> stored("demonstrations", "/messages/1/content"),
                 counted.stream().map(Rating::text).filter(text -> !text.isEmpty()).sorted().toList());
     }
@@ -108,7 +115,8 @@ class RatingWalkTest {
     private void run() throws IOException {
         Path data = Files.write(folder.resolve("data.jsonl"), IntStream.range(0, RECORDS)
                 .mapToObj("{\"prompt\": \"q%1$d\", \"responses\": [\"a%1$d\", \"b%1$d\"]}"::formatted).toList());
-        try (AnnotationServer server = AnnotationServer.start(data, folder.resolve("out"), 0, Map.of(), Optional.empty())) {
+        try (AnnotationServer server = AnnotationServer.start(data, folder.resolve("out"), 0, Map.of(),
+                Optional.empty())) {
             walk.run(20, tab -> {
                 tab.addInitScript("localStorage.setItem('hone-annotator', 'Ada')");
                 tab.navigate(server.web().url());
@@ -116,7 +124,8 @@ class RatingWalkTest {
             }, Map.of("submit", tab -> submit(tab, false), "submit twice", tab -> IntStream.range(0, 2).forEach(_ -> {
                 submit(tab, false);
                 awaitRest(tab);
-            }), "submit through a cut", tab -> submit(tab, true), "undo", this::undo, "reload", this::reload), this::check);
+            }), "submit through a cut", tab -> submit(tab, true), "undo", this::undo, "reload", this::reload),
+                    this::check);
         }
     }
 

@@ -73,7 +73,8 @@ public final class TestBrowser implements AutoCloseable {
 
     /** Opens an empty page in a profile of its own. */
     public Page page(int width, ColorScheme colours) {
-        return tab(browser.newContext(new Browser.NewContextOptions().setViewportSize(width, 800).setHasTouch(width < 500).setColorScheme(colours)));
+        return tab(browser.newContext(new Browser.NewContextOptions().setViewportSize(width, 800)
+                .setHasTouch(width < 500).setColorScheme(colours)));
     }
 
     Page tab(BrowserContext profile) {

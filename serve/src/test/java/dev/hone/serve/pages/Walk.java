@@ -37,7 +37,8 @@ final class Walk {
         this.profile = first.context();
         this.tabs = List.of(first, browser.tab(profile));
         profile.route(Pattern.compile(routes), route -> {
-            Optional<Boolean> arrives = cut.filter(each -> route.request().url().contains(each.getKey())).map(Map.Entry::getValue);
+            Optional<Boolean> arrives = cut.filter(each -> route.request().url().contains(each.getKey()))
+                    .map(Map.Entry::getValue);
             if (arrives.isEmpty()) {
                 route.resume();
                 return;
@@ -53,7 +54,8 @@ final class Walk {
         patience = Duration.ofSeconds(5);
         String source = JarFiles.text(Pages.class, module);
         if (!source.contains(right)) { throw new IllegalStateException(module + " has no " + right); }
-        profile.route("**/pages/" + module, route -> route.fulfill(new Route.FulfillOptions().setContentType("text/javascript").setBody(source.replace(right, wrong))));
+        profile.route("**/pages/" + module, route -> route.fulfill(
+                new Route.FulfillOptions().setContentType("text/javascript").setBody(source.replace(right, wrong))));
         return this;
     }
 
@@ -83,7 +85,11 @@ final class Walk {
     void press(Page tab, String name) { press(button(tab, name)); }
 
     void press(Locator element) {
-        if (random.nextBoolean()) { element.dblclick(); } else { element.click(); }
+        if (random.nextBoolean()) {
+            element.dblclick();
+        } else {
+            element.click();
+        }
     }
 
     static Locator button(Page tab, String name) {

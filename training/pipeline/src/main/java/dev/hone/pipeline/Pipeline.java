@@ -233,7 +233,9 @@ public final class Pipeline {
                 record(isOutdated(decision, run) ? anew(stage) : decision, run, listener, stop);
                 if (run.stopped().isPresent()) { return run; }
             } catch (ModelException | GateException failure) {
-                if (failure instanceof GateException test && trials.contains(stage.name())) { throw new FailedTrial(test); }
+                if (failure instanceof GateException test && trials.contains(stage.name())) {
+                    throw new FailedTrial(test);
+                }
                 boolean ofTest = stage.kind().makes() == Stage.Makes.NOTHING
                         || !stage.makesModel() && failure instanceof GateException;
                 if (!ofTest || run.origin().isEmpty()) { throw failure; }
@@ -275,7 +277,7 @@ public final class Pipeline {
         PipelineStage stage = decision.stage();
         return decision.action() == Action.KEEP && stage.kind() instanceof CompareStage
                 && (stage.uses().stream().anyMatch(run::hasRun) || Choice.read(stage.folder()).isEmpty()
- || new RatingFolder(RatingFolder.ofStage(stage.folder())).hasLateRatings());
+                        || new RatingFolder(RatingFolder.ofStage(stage.folder())).hasLateRatings());
     }
 
     private StageDecision anew(PipelineStage stage) {

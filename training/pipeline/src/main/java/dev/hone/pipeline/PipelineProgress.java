@@ -36,7 +36,8 @@ public final class PipelineProgress implements RunListener {
 
     /** @param planned seconds by stage */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    record Stored(List<Part> stages, Optional<Double> secondsLeft, Map<String, Double> planned, Optional<Double> share) {}
+    record Stored(List<Part> stages, Optional<Double> secondsLeft, Map<String, Double> planned,
+            Optional<Double> share) {}
 
     /** @param share of the whole job, from 0 to 1 */
     public record Position(String stage, long step, long steps, double share, Optional<Double> secondsLeft) {}
@@ -73,8 +74,10 @@ public final class PipelineProgress implements RunListener {
             parts.put(each.stage().name(),
                     new Part(each.stage().name(), state, each.runs() ? 0 : 1, each.entry().seconds()));
         }
-        this.waited = stored.stages.stream().filter(part -> part.state.equals("waiting")).map(Part::name).collect(Collectors.toSet());
-        boolean repeats = stored.stages.stream().anyMatch(part -> part.state.equals("done") && parts.containsKey(part.name) && parts.get(part.name).state.equals("pending"));
+        this.waited = stored.stages.stream().filter(part -> part.state.equals("waiting")).map(Part::name)
+                .collect(Collectors.toSet());
+        boolean repeats = stored.stages.stream().anyMatch(part -> part.state.equals("done")
+                && parts.containsKey(part.name) && parts.get(part.name).state.equals("pending"));
         this.reached = repeats ? 0 : stored.share.filter(share -> share < 1).orElse(0.0);
     }
 
@@ -143,12 +146,15 @@ public final class PipelineProgress implements RunListener {
     private Optional<Double> secondsLeft() {
         return Optional.of(parts.values().stream().filter(part -> !part.isOver())
                 .mapToDouble(part -> running.filter(stage -> stage.name.equals(part.name)).map(Running::left)
-                        .orElseGet(() -> expected(part.name) * (1 - part.share))).sum()).filter(_ -> !planned.isEmpty());
+                        .orElseGet(() -> expected(part.name) * (1 - part.share)))
+                .sum()).filter(_ -> !planned.isEmpty());
     }
 
     private double share() {
-        double spent = parts.values().stream().mapToDouble(part -> running.filter(stage -> stage.name.equals(part.name)).map(Running::seconds)
-                .orElse(part.state.equals("done") ? part.seconds : 0)).sum();
+        double spent = parts.values().stream()
+                .mapToDouble(part -> running.filter(stage -> stage.name.equals(part.name)).map(Running::seconds)
+                        .orElse(part.state.equals("done") ? part.seconds : 0))
+                .sum();
         reached = Math.max(reached, secondsLeft().filter(left -> spent + left > 0).map(left -> spent / (spent + left))
                 .orElseGet(() -> parts.values().stream().mapToDouble(Part::share).average().orElse(0)));
         return reached;
@@ -165,7 +171,8 @@ public final class PipelineProgress implements RunListener {
         written = clock.getAsDouble();
         try {
             AtomicFiles.replace(out.resolve(FILE),
-                    CheckpointJson.bytes(new Stored(List.copyOf(parts.values()), secondsLeft(), planned, Optional.of(share()))));
+                    CheckpointJson.bytes(
+                            new Stored(List.copyOf(parts.values()), secondsLeft(), planned, Optional.of(share()))));
         } catch (UncheckedIOException | CheckpointException full) {
             // the stage reports a full disk, and can wait for space
         }

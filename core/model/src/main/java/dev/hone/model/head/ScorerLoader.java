@@ -79,7 +79,8 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
             List<String> classes = options.meaning().map(ScoreMeaning::classes).orElse(List.of());
             Optional<long[]> saved = source.shape(output + ".weight");
             if (saved.isEmpty()) { ScoreFormat.requireSupported(config); }
-            Optional<List<String>> replaced = saved.filter(shape -> shape.length == 2 && (!classes.isEmpty() || shape[0] != options.labels()))
+            Optional<List<String>> replaced = saved
+                    .filter(shape -> shape.length == 2 && (!classes.isEmpty() || shape[0] != options.labels()))
                     .map(shape -> ScoreConfig.names(config, (int) shape[0])).filter(names -> !names.equals(classes));
             if (replaced.isEmpty()) { saved.ifPresent(shape -> requireLabels(shape, output, options)); }
             Optional<SentenceEmbedding> sentence = embedding(config, modules, source);

@@ -29,15 +29,21 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
     static Optional<AdapterSum> of(List<ModelAverage.Term> terms) {
         Path base = terms.getFirst().base().toAbsolutePath().normalize();
         List<ModelAverage.Term> adapters = terms.stream().filter(ModelAverage.Term::isAdapter).toList();
-        boolean fit = !adapters.isEmpty() && terms.stream().allMatch(term -> term.base().toAbsolutePath().normalize().equals(base))
+        boolean fit = !adapters.isEmpty()
+                && terms.stream().allMatch(term -> term.base().toAbsolutePath().normalize().equals(base))
                 && adapters.stream().allMatch(term -> isPlain(config(term)))
-                && adapters.stream().map(term -> List.of(names(term), config(term).path("r").asInt(), config(term).path("lora_alpha").asDouble(),
-                        WeightFormat.trained(term.model()))).distinct().count() == 1
+                && adapters.stream()
+                        .map(term -> List.of(names(term), config(term).path("r").asInt(),
+                                config(term).path("lora_alpha").asDouble(),
+                                WeightFormat.trained(term.model())))
+                        .distinct().count() == 1
                 && names(adapters.getFirst()).stream().allMatch(name -> name.endsWith(DOWN) || name.endsWith(UP));
         return fit ? Optional.of(new AdapterSum(adapters)) : Optional.empty();
     }
 
-    private static ObjectNode config(ModelAverage.Term term) { return (ObjectNode) HubConfig.readFile(term.model().resolve(AdapterFolder.CONFIG)).json().deepCopy(); }
+    private static ObjectNode config(ModelAverage.Term term) {
+        return (ObjectNode) HubConfig.readFile(term.model().resolve(AdapterFolder.CONFIG)).json().deepCopy();
+    }
 
     /** PiSSA and its relatives also change the base. */
     private static boolean isPlain(ObjectNode config) {
@@ -57,7 +63,8 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
         List<SafetensorsFile> files = new ArrayList<>();
         try {
             adapters.forEach(term -> files.add(SafetensorsFile.open(term.model().resolve(AdapterFolder.WEIGHTS))));
-            SafetensorsWriter.write(out.resolve(AdapterFolder.WEIGHTS), files.getFirst().names().stream().map(name -> joined(files, name)).toList());
+            SafetensorsWriter.write(out.resolve(AdapterFolder.WEIGHTS),
+                    files.getFirst().names().stream().map(name -> joined(files, name)).toList());
         } finally {
             files.forEach(SafetensorsFile::close);
         }
@@ -66,7 +73,8 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
         int rank = config.path("r").asInt() * adapters.size();
         double alpha = config.path("lora_alpha").asDouble() * adapters.size();
         TrainingRecord record = TrainingRecord.read(first);
-        ObjectNode settings = ((ObjectNode) record.settings().json().deepCopy()).put("lora_r", rank).put("lora_alpha", alpha);
+        ObjectNode settings = ((ObjectNode) record.settings().json().deepCopy()).put("lora_r", rank).put("lora_alpha",
+                alpha);
         new TrainingRecord(HubConfig.of(settings, TrainingRecord.FILE), record.baseFingerprint()).write(out);
         HubFolder.write(out.resolve(AdapterFolder.CONFIG), config.put("r", rank).put("lora_alpha", alpha));
     }
@@ -75,11 +83,12 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
         int axis = name.endsWith(UP) ? 1 : 0;
         long[] shape = files.getFirst().info(name).shape().clone();
         shape[axis] *= files.size();
-        return HubFolder.entry(name, DType.FLOAT32, shape, () -> Tensors.cat(IntStream.range(0, files.size()).mapToObj(i -> {
-            TensorInfo info = files.get(i).info(name);
-            Tensor factor = Tensors.empty(info.dtype(), Device.CPU, info.shape());
-            factor.memory().copyFrom(files.get(i).data(name));
-            return factor.to(DType.FLOAT32).mul(axis == 1 ? adapters.get(i).weight() : 1);
-        }).toList(), axis));
+        return HubFolder.entry(name, DType.FLOAT32, shape,
+                () -> Tensors.cat(IntStream.range(0, files.size()).mapToObj(i -> {
+                    TensorInfo info = files.get(i).info(name);
+                    Tensor factor = Tensors.empty(info.dtype(), Device.CPU, info.shape());
+                    factor.memory().copyFrom(files.get(i).data(name));
+                    return factor.to(DType.FLOAT32).mul(axis == 1 ? adapters.get(i).weight() : 1);
+                }).toList(), axis));
     }
 }

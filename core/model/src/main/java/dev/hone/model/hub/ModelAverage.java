@@ -37,7 +37,9 @@ public record ModelAverage(List<Term> terms) {
 
     /** @param base the weights of an adapter; for a whole model, the model itself */
     public record Term(Path model, Path base, double weight) {
-        public static Term of(Path model, double weight) { return new Term(model, AdapterFolder.weights(model), weight); }
+        public static Term of(Path model, double weight) {
+            return new Term(model, AdapterFolder.weights(model), weight);
+        }
 
         boolean isAdapter() { return AdapterFolder.isAdapter(model); }
 
@@ -69,11 +71,15 @@ public record ModelAverage(List<Term> terms) {
         Quantisation codes = asTrained ? WeightFormat.trained(first.model) : Quantisation.NONE;
         List<Runnable> closers = new ArrayList<>();
         try {
-            List<Weights> all = terms.stream().map(term -> Weights.open(term, asTrained, codes, first, closers)).toList();
-            IntStream.range(1, all.size()).forEach(i -> requireAlike(all.getFirst().byName, all.get(i).byName, terms.get(i)));
+            List<Weights> all = terms.stream().map(term -> Weights.open(term, asTrained, codes, first, closers))
+                    .toList();
+            IntStream.range(1, all.size())
+                    .forEach(i -> requireAlike(all.getFirst().byName, all.get(i).byName, terms.get(i)));
             HubFolder.create(out);
             SafetensorsWriter.writeModel(out, all.getFirst().byName.values().stream()
-                    .map(entry -> entry.dtype().floating() ? HubFolder.entry(entry.name(), format.dtype(), entry.shape(), () -> sum(all, entry.name())) : entry)
+                    .map(entry -> entry.dtype().floating()
+                            ? HubFolder.entry(entry.name(), format.dtype(), entry.shape(), () -> sum(all, entry.name()))
+                            : entry)
                     .toList(), format.shardBytes());
             all.getFirst().layout.writeConfig(out, all.getFirst().config, format.dtype());
         } finally {
@@ -91,7 +97,8 @@ public record ModelAverage(List<Term> terms) {
     private record Weights(Map<String, SafetensorsEntry> byName, ObjectNode config, WeightLayout layout) {
         /** @param ofFirst the quantisation of the first term, which its base gets too */
         static Weights open(Term term, boolean asTrained, Quantisation ofFirst, Term first, List<Runnable> closers) {
-            Quantisation codes = !term.isAdapter() && term.model.equals(first.base) ? ofFirst
+            Quantisation codes = !term.isAdapter() && term.model.equals(first.base)
+                    ? ofFirst
                     : asTrained ? WeightFormat.trained(term.model) : Quantisation.NONE;
             Model model = Models.forMerging(term.model, term.base, codes);
             closers.add(model::close);
@@ -99,17 +106,20 @@ public record ModelAverage(List<Term> terms) {
             closers.add(layout::close);
             ObjectNode config = model.savedConfig();
             Map<String, SafetensorsEntry> byName = new LinkedHashMap<>();
-            layout.arrange(ModelFolder.entries(model, config, DType.FLOAT32, parameter -> parameter.value().here()), Optional.of(DType.FLOAT32))
+            layout.arrange(ModelFolder.entries(model, config, DType.FLOAT32, parameter -> parameter.value().here()),
+                    Optional.of(DType.FLOAT32))
                     .forEach(entry -> byName.put(entry.name(), entry));
             return new Weights(byName, config, layout);
         }
     }
 
     private Tensor sum(List<Weights> all, String name) {
-        Tensor sum = HubFolder.values(Objects.requireNonNull(all.getFirst().byName.get(name))).mul(terms.getFirst().weight);
+        Tensor sum = HubFolder.values(Objects.requireNonNull(all.getFirst().byName.get(name)))
+                .mul(terms.getFirst().weight);
         for (int i = 1; i < all.size(); i++) {
             try (Scope scope = Scope.open()) {
-                sum.addInPlace(HubFolder.values(Objects.requireNonNull(all.get(i).byName.get(name))), terms.get(i).weight);
+                sum.addInPlace(HubFolder.values(Objects.requireNonNull(all.get(i).byName.get(name))),
+                        terms.get(i).weight);
             }
         }
         return sum;
@@ -123,7 +133,8 @@ public record ModelAverage(List<Term> terms) {
                 .map(name -> "the tensor " + name + " is " + shape(found, name) + ", expected " + shape(expected, name))
                 .or(() -> Tokenizer.file(text).flatMap(_ -> Tokenizer.file(otherText))
                         .flatMap(_ -> Vocabulary.read(text).difference(Vocabulary.read(otherText), true))
-                        .map(token -> "the rows of the tensor " + expected.keySet().iterator().next() + " mean other tokens: " + token))
+                        .map(token -> "the rows of the tensor " + expected.keySet().iterator().next()
+                                + " mean other tokens: " + token))
                 .ifPresent(difference -> {
                     throw new ModelException(other.model + " does not fit " + terms.getFirst().model + ": " + difference
                             + ". Merge only models that were trained from the same one");

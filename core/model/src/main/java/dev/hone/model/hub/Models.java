@@ -304,17 +304,20 @@ public final class Models {
     /** Each layer stays in its file until it is written. Only the codes of a quantised folder are in memory together. */
     static Model forMerging(Path adapter, Path base, Quantisation codes) {
         Supplier<Model> open = () -> CheckpointSource.leaving(new ArrayList<>(), () -> !AdapterFolder.isAdapter(adapter)
-                ? whole(base, codes) : AdapterFolder.scores(adapter)
-                ? reward(adapter, base, new ScorerLoader(base, DType.FLOAT32, Device.CPU, codes),
-                        Adapter::loadOnAnyBase)
-                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter,
-                        Adapter::loadOnAnyBase));
+                ? whole(base, codes)
+                : AdapterFolder.scores(adapter)
+                        ? reward(adapter, base, new ScorerLoader(base, DType.FLOAT32, Device.CPU, codes),
+                                Adapter::loadOnAnyBase)
+                        : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter,
+                                Adapter::loadOnAnyBase));
         boolean rounds = !WeightFormat.agree(codes, Quantisation.NONE) && QuantisedFormat.of(base).isEmpty();
         return rounds ? CheckpointSource.dequantising(open) : open.get();
     }
 
     private static Model whole(Path folder, Quantisation codes) {
-        return ScoreConfig.isIn(folder) ? RewardModel.load(folder, DType.FLOAT32, Device.CPU, codes) : Decoder.load(folder, DType.FLOAT32, Device.CPU, codes);
+        return ScoreConfig.isIn(folder)
+                ? RewardModel.load(folder, DType.FLOAT32, Device.CPU, codes)
+                : Decoder.load(folder, DType.FLOAT32, Device.CPU, codes);
     }
 
     private static Decoder restored(Decoder base, Path adapter) {

@@ -32,7 +32,8 @@ class ModelAverageTest {
     Path folder;
 
     private Path adapter(String name, long seed, double shift) {
-        try (Decoder model = Decoder.load(BASE, DType.FLOAT32, Device.CPU, Quantisation.NONE); Scope scope = Scope.open()) {
+        try (Decoder model = Decoder.load(BASE, DType.FLOAT32, Device.CPU, Quantisation.NONE);
+                Scope scope = Scope.open()) {
             Adapter trained = Adapter.fresh(model, LoraSpec.allLinear(2, 4), BASE.toAbsolutePath().toString(), seed);
             trained.parameters().forEach(each -> each.value().copyFrom(each.value().add(shift)));
             trained.save(folder.resolve(name), DType.FLOAT32);
@@ -60,10 +61,14 @@ class ModelAverageTest {
         float[] first = matrix(whole(one));
         float[] second = matrix(whole(other));
         float[] expected = new float[base.length];
-        for (int i = 0; i < base.length; i++) { expected[i] = base[i] + 1.7f * (first[i] - base[i]) + 0.5f * (second[i] - base[i]); }
+        for (int i = 0; i < base.length; i++) {
+            expected[i] = base[i] + 1.7f * (first[i] - base[i]) + 0.5f * (second[i] - base[i]);
+        }
 
-        ModelAverage.ofUpdates(List.of(Term.of(one, 1.7), Term.of(folder.resolve("other-whole"), 0.5)), BASE).write(folder.resolve("mixed"), FORMAT, true);
-        ModelAverage.ofUpdates(List.of(Term.of(one, 1.7), Term.of(other, 0.5)), BASE).writeSmallest(folder.resolve("joined"), FORMAT);
+        ModelAverage.ofUpdates(List.of(Term.of(one, 1.7), Term.of(folder.resolve("other-whole"), 0.5)), BASE)
+                .write(folder.resolve("mixed"), FORMAT, true);
+        ModelAverage.ofUpdates(List.of(Term.of(one, 1.7), Term.of(other, 0.5)), BASE)
+                .writeSmallest(folder.resolve("joined"), FORMAT);
 
         assertThat(matrix(folder.resolve("mixed"))).containsExactly(expected, within(1e-5f));
         assertThat(HubConfig.readFile(folder.resolve("joined/adapter_config.json")).count("r")).isEqualTo(4);
@@ -74,7 +79,9 @@ class ModelAverageTest {
     @Test
     void otherShapesTokensAndSumsAreRefused() throws IOException {
         Path out = folder.resolve("out");
-        assertThatThrownBy(() -> new ModelAverage(List.of(Term.of(BASE, 0.5), Term.of(Golden.path("models", "llama"), 0.5))).write(out, FORMAT, true))
+        assertThatThrownBy(
+                () -> new ModelAverage(List.of(Term.of(BASE, 0.5), Term.of(Golden.path("models", "llama"), 0.5)))
+                        .write(out, FORMAT, true))
                 .hasMessageContainingAll("does not fit", "the tensor model.embed_tokens.weight is [");
         Path renamed = whole(adapter("renamed", 1, 0));
         ObjectNode tokenizer = (ObjectNode) JsonMapper.shared().readTree(renamed.resolve("tokenizer.json"));
@@ -82,9 +89,11 @@ class ModelAverageTest {
         int first = tokens.get("a").asInt();
         tokens.put("a", tokens.get("b").asInt()).put("b", first);
         Files.writeString(renamed.resolve("tokenizer.json"), tokenizer.toString());
-        assertThatThrownBy(() -> new ModelAverage(List.of(Term.of(BASE, 0.5), Term.of(renamed, 0.5))).write(out, FORMAT, true))
+        assertThatThrownBy(
+                () -> new ModelAverage(List.of(Term.of(BASE, 0.5), Term.of(renamed, 0.5))).write(out, FORMAT, true))
                 .hasMessageContainingAll("model.embed_tokens.weight", "token " + first + " is b, expected a");
-        assertThatThrownBy(() -> new ModelAverage(List.of(Term.of(BASE, 1), Term.of(renamed, 1)))).hasMessageContainingAll("add up to 1", "--base");
+        assertThatThrownBy(() -> new ModelAverage(List.of(Term.of(BASE, 1), Term.of(renamed, 1))))
+                .hasMessageContainingAll("add up to 1", "--base");
         assertThat(out).doesNotExist();
     }
 }

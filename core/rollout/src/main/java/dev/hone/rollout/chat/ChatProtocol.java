@@ -189,7 +189,8 @@ public final class ChatProtocol {
                 GenerationConfig constrained = config
                         .with(config.support().withConstraint(options.penalties().with(grammar)));
                 replies.add(sample, requests.submit(new Request(prompt.ids, constrained, new DrawKey(0, sample, 0),
- sample < options.samples() ? options.reported() : options.reported().like(usual.sampling()), Optional.empty()), replies.listener(sample)));
+                        sample < options.samples() ? options.reported() : options.reported().like(usual.sampling()),
+                        Optional.empty()), replies.listener(sample)));
             }
         } catch (RuntimeException refused) {
             replies.close();

@@ -457,7 +457,8 @@ public class LocalModel implements AutoCloseable {
     }
 
     private Passage.Dialogue dialogue(ChatRequest request) {
-        return PromptDefaults.shown(new Passage.Dialogue(request.messages(), request.tools()), protocol(request.options().adapter()).prompts().template());
+        return PromptDefaults.shown(new Passage.Dialogue(request.messages(), request.tools()),
+                protocol(request.options().adapter()).prompts().template());
     }
 
     /** @param scored the prompt for a scorer */

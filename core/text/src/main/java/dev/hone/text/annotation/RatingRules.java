@@ -17,12 +17,15 @@ public record RatingRules(int annotatorsPerRecord, String guidelines, Optional<Q
     /** What the labels of a folder mean. The text is empty for the usual question. */
     public record Question(String text, int scale) {}
 
-    public RatingRules(int annotatorsPerRecord, String guidelines) { this(annotatorsPerRecord, guidelines, Optional.empty()); }
+    public RatingRules(int annotatorsPerRecord, String guidelines) {
+        this(annotatorsPerRecord, guidelines, Optional.empty());
+    }
 
-    public RatingRules asking(String text, int scale) { return new RatingRules(annotatorsPerRecord, guidelines, Optional.of(new Question(text, scale))); }
+    public RatingRules asking(String text, int scale) {
+        return new RatingRules(annotatorsPerRecord, guidelines, Optional.of(new Question(text, scale)));
+    }
 
     private static final String FILE = "rules.json";
-    
 
     /** A folder without stored rules has one annotator for each record, and no guidelines. */
     public static RatingRules read(Path folder) {
@@ -33,13 +36,15 @@ public record RatingRules(int annotatorsPerRecord, String guidelines, Optional<Q
                 .orElseThrow(() -> new DataException(file + " is damaged: delete it, and set annotators_per_record"
                         + " and guidelines again"));
         return new RatingRules(json.path("annotators_per_record").asInt(1), json.path("guidelines").asString(""),
- Optional.of(new Question(json.path("question").asString(""), json.path("scale").asInt(0))).filter(asked -> asked.scale > 0));
+                Optional.of(new Question(json.path("question").asString(""), json.path("scale").asInt(0)))
+                        .filter(asked -> asked.scale > 0));
     }
 
     /** Stores these rules if the folder has others. */
     public void write(Path folder) {
         if (equals(read(folder))) { return; }
-        Map<String, Object> values = new TreeMap<>(Map.of("annotators_per_record", annotatorsPerRecord, "guidelines", guidelines));
+        Map<String, Object> values = new TreeMap<>(
+                Map.of("annotators_per_record", annotatorsPerRecord, "guidelines", guidelines));
         question.ifPresent(asked -> values.putAll(Map.of("question", asked.text, "scale", asked.scale)));
         AtomicFiles.replace(file(folder), SyncedLog.JSON.writeValueAsBytes(values));
     }

@@ -103,7 +103,8 @@ public record PromptDefaults(String systemPrompt, Map<String, Object> variables)
 
     /** Adds a system message to a prompt that has none. */
     public static Passage.Dialogue withSystem(Passage.Dialogue prompt, String text) {
-        return prompt.messages().stream().anyMatch(turn -> turn.role() == Role.SYSTEM) ? prompt
+        return prompt.messages().stream().anyMatch(turn -> turn.role() == Role.SYSTEM)
+                ? prompt
                 : prompt.with(Stream.concat(Stream.of(Message.system(text)), prompt.messages().stream()).toList());
     }
 }

@@ -109,7 +109,8 @@ public final class Vocabulary {
     public Optional<String> difference(Vocabulary other, boolean exact) {
         return IntStream.range(0, Math.min(size(), other.size()))
                 .filter(id -> !token(id).equals(other.token(id)) && (exact || !isSpecial(id) && !other.isSpecial(id)))
-                .mapToObj(id -> "token " + id + " is " + other.token(id).orElse("none") + ", expected " + token(id).orElse("none"))
+                .mapToObj(id -> "token " + id + " is " + other.token(id).orElse("none") + ", expected "
+                        + token(id).orElse("none"))
                 .findFirst();
     }
 }

@@ -78,7 +78,8 @@ public final class GeneralQuestions {
         }
 
         static Everyday builtIn(ReplyWriter writer) {
-            return new Everyday(writer, builtInRequests().stream().map(text -> form(text, writer.text().template().isPresent())).toList());
+            return new Everyday(writer,
+                    builtInRequests().stream().map(text -> form(text, writer.text().template().isPresent())).toList());
         }
 
         static List<String> builtInRequests() {
@@ -172,7 +173,9 @@ public final class GeneralQuestions {
     public static Stream<Verdict.Check> checks(Measurement before, Measurement after) {
         boolean canForget = Arrays.stream(before.of(Metric.GENERAL)).sum() >= CheckBudget.LEAST_ROWS;
         return Stream.concat(VerdictRules.forgetting(before, after, false).filter(_ -> canForget),
-                Stream.of(Everyday.check(Everyday.builtInRequests(), before.of(Metric.REFUSALS), after.of(Metric.REFUSALS)))).map(CheckResult::written);
+                Stream.of(Everyday.check(Everyday.builtInRequests(), before.of(Metric.REFUSALS),
+                        after.of(Metric.REFUSALS))))
+                .map(CheckResult::written);
     }
 
     int size() { return questions.size(); }

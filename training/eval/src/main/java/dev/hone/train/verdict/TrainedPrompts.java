@@ -114,8 +114,8 @@ public record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     }
 
     /** Gives the folder of a derived model the files that tell how its source was trained. */
-    public static void copy(Path run, Path folder) { 
+    public static void copy(Path run, Path folder) {
         Stream.of(new RunFolder(run).trainedPrompts(), new RunFolder(run).manifest())
                 .forEach(file -> HubFolder.copy(run, folder, String.valueOf(file.getFileName())));
- }
+    }
 }

@@ -84,9 +84,11 @@ public final class Witness {
     }
 
     private static boolean areAmong(List<RewardRules.Chosen> judges, List<RewardRules.Chosen> trained) {
-        return learned(judges).stream().anyMatch(judge -> learned(trained).stream().anyMatch(reward -> reward.settings().equals(judge.settings())))
-                || RewardPlan.models(learned(judges)).stream().anyMatch(judge -> RewardPlan.models(learned(trained)).stream()
-                        .anyMatch(model -> haveSameRows(judge, model)));
+        return learned(judges).stream().anyMatch(
+                judge -> learned(trained).stream().anyMatch(reward -> reward.settings().equals(judge.settings())))
+                || RewardPlan.models(learned(judges)).stream()
+                        .anyMatch(judge -> RewardPlan.models(learned(trained)).stream()
+                                .anyMatch(model -> haveSameRows(judge, model)));
     }
 
     private static boolean haveSameRows(Path one, Path other) {

@@ -69,8 +69,13 @@ record CompareSettings(
         Optional<String> maxTime,
         @Setting(required = true, doc = "Folder of the comparison.")
         Path out) {
-    CompareSettings { Deadline.require(new Checks(), "max_time", maxTime).require(updateLengths.stream().allMatch(length -> length > 0 && length != 1)
-                && Set.copyOf(updateLengths).size() == updateLengths.size(), "update_lengths", updateLengths, "different numbers above 0, other than 1").done(); }
+    CompareSettings {
+        Deadline.require(new Checks(), "max_time", maxTime)
+                .require(updateLengths.stream().allMatch(length -> length > 0 && length != 1)
+                        && Set.copyOf(updateLengths).size() == updateLengths.size(), "update_lengths", updateLengths,
+                        "different numbers above 0, other than 1")
+                .done();
+    }
 
     boolean byPeople() { return rater.equals(Rater.PEOPLE); }
 

@@ -75,9 +75,10 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                 || settings.costModel().filter(missing).isPresent()
                         ? Optional.empty()
                         : Optional.of(
-                                config.with(Map.of("update_lengths", List.of(), CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()),
-                                                DEMONSTRATIONS, kept.apply(settings.demonstrations()),
-                                                "best_of", 1)));
+                                config.with(Map.of("update_lengths", List.of(), CANDIDATES, candidates, PREFERENCES,
+                                        kept.apply(settings.preferences()),
+                                        DEMONSTRATIONS, kept.apply(settings.demonstrations()),
+                                        "best_of", 1)));
     }
 
     /**

@@ -133,7 +133,8 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSe
 
     Optional<List<RewardInput>> write(int model, List<Draw> draws, Sampling decoding, double seconds) {
         List<Path> models = CompareStage.models(config);
-        try (AnswerSampler.Source source = new AnswerSampler(asTrained(config, models.get(model), Stage.notices(context)),
+        try (AnswerSampler.Source source = new AnswerSampler(
+                asTrained(config, models.get(model), Stage.notices(context)),
                 prompts.get(model).text(), settings().out(), context).open(models.get(model), decoding)) {
             List<Draw> encoded = prompts.get(model).encode(draws);
             if (encoded.stream().anyMatch(source::isReplaced)) { replaced.add(model); }
@@ -149,7 +150,8 @@ record ContestAnswers(Config config, List<ContestPrompts> prompts, List<AnswerSe
                 && config.get(AnswerSampler.Settings.class).quantisation() == WeightFormat.AUTO;
         if (!open || kind != Quantisation.Kind.NF4 && kind != Quantisation.Kind.INT8) { return config; }
         notes.accept("it is quantised as in the training, so the comparison ignores the cost of that."
-                + " If the dense model fits, set --" + config.get(CompareSettings.class).out().getFileName() + ".quantisation none");
+                + " If the dense model fits, set --" + config.get(CompareSettings.class).out().getFileName()
+                + ".quantisation none");
         return config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())));
     }
 }

@@ -38,17 +38,24 @@ record UpdateLengths(Config config) {
 
     /** Models that have learned the same pairs share their faults, so a learned reward is only a brake. */
     private List<Double> lengths() {
-        return settings().updateLengths().stream().filter(length -> length < 1 || settings().judges().stream().noneMatch(Witness::isLearned)).toList();
+        return settings().updateLengths().stream()
+                .filter(length -> length < 1 || settings().judges().stream().noneMatch(Witness::isLearned)).toList();
     }
 
     private Path folder(double length) {
-        return settings().out().resolve(settings().stage(trained()).map(stage -> stage.getFileName().toString()).orElse("update") + "-x" + Advice.format(length));
+        return settings().out()
+                .resolve(settings().stage(trained()).map(stage -> stage.getFileName().toString()).orElse("update")
+                        + "-x" + Advice.format(length));
     }
 
     /** The comparison with these models as further candidates. */
     Config compared() {
-        return lengths().isEmpty() ? config : config.with(Map.of(CompareStage.CANDIDATES, Stream.concat(settings().candidates().stream(),
-                lengths().stream().map(length -> folder(length).resolve("model").toString())).toList()));
+        return lengths()
+                .isEmpty()
+                        ? config
+                        : config.with(Map.of(CompareStage.CANDIDATES, Stream.concat(settings().candidates().stream(),
+                                lengths().stream().map(length -> folder(length).resolve("model").toString()))
+                                .toList()));
     }
 
     /** Writes the models, and checks them for the damage that the comparison does not see. False if the stage was stopped. */
@@ -56,7 +63,8 @@ record UpdateLengths(Config config) {
         if (lengths().isEmpty()) { return true; }
         Optional<Path> stage = settings().stage(trained());
         // The adapter of a merged model is small, and its product scales exactly.
-        Path update = stage.map(folder -> folder.resolve("model" + RunFolder.ADAPTER)).filter(AdapterFolder::isAdapter).orElse(trained());
+        Path update = stage.map(folder -> folder.resolve("model" + RunFolder.ADAPTER)).filter(AdapterFolder::isAdapter)
+                .orElse(trained());
         Path base = MergedQlora.unmerged(settings().updateBase().orElseThrow());
         List<Verdict.Check> failed = stage.flatMap(StoredVerdict::read).map(Verdict::checks).orElse(List.of()).stream()
                 .filter(Verdict.Check::failed).toList();
@@ -65,13 +73,16 @@ record UpdateLengths(Config config) {
             for (double length : lengths()) {
                 Path folder = folder(length);
                 AtomicFiles.createFolder(folder);
-                new RunFolder(folder).put("model", place -> ModelAverage.ofUpdates(List.of(ModelAverage.Term.of(update, length)), base)
-                        .writeSmallest(place, ModelFolder.Format.of(DType.FLOAT32)));
+                new RunFolder(folder).put("model",
+                        place -> ModelAverage.ofUpdates(List.of(ModelAverage.Term.of(update, length)), base)
+                                .writeSmallest(place, ModelFolder.Format.of(DType.FLOAT32)));
                 stage.ifPresent(run -> TrainedPrompts.copy(run, folder));
                 List<Verdict.Check> measured = before.stream().flatMap(first -> GeneralQuestions.checks(first,
                         knowledge(folder.resolve("model"), context).orElseThrow())).toList();
-                Stream<Verdict.Check> inherited = failed.stream().filter(check -> measured.stream().noneMatch(own -> own.kind().equals(check.kind())));
-                Verdict.of(RunVerdict.Outcome.UNCHECKED, "a later comparison judges this model", Stream.concat(measured.stream(), inherited).toList(),
+                Stream<Verdict.Check> inherited = failed.stream()
+                        .filter(check -> measured.stream().noneMatch(own -> own.kind().equals(check.kind())));
+                Verdict.of(RunVerdict.Outcome.UNCHECKED, "a later comparison judges this model",
+                        Stream.concat(measured.stream(), inherited).toList(),
                         Advice.NONE).write(folder);
             }
             return true;
@@ -82,7 +93,8 @@ record UpdateLengths(Config config) {
 
     private Optional<Measurement> knowledge(Path model, TrainingJob.RunContext context) {
         if (GpuWeights.count(model).parameters() < RunCheck.KNOWING_PARAMETERS) { return Optional.empty(); }
-        try (AnswerSampler.Source source = new AnswerSampler(ContestAnswers.asTrained(config, model, _ -> {}), ContestPrompts.of(config, trained()).text(),
+        try (AnswerSampler.Source source = new AnswerSampler(ContestAnswers.asTrained(config, model, _ -> {}),
+                ContestPrompts.of(config, trained()).text(),
                 settings().out(), context).open(model)) {
             return Optional.of(GeneralQuestions.measure(source.writer()));
         }

@@ -53,7 +53,6 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     private static final int BATCH = RolloutEngine.EngineLimits.SLOTS;
     /** With a time limit, the clock is read after this many answers. */
     private static final int TIMED_BATCH = 16;
-    
 
     @SettingGroup("Answers")
     public record Settings(

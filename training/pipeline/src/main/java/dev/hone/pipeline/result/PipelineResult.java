@@ -48,7 +48,9 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
         Stream<PipelineStage> evaluations = passed.stream().filter(each -> each.kind() instanceof EvaluationStage
                 && each.values(List.of("model")).anyMatch(model.toString()::equals));
         return new PipelineResult(model, stage,
-                stage.map(each -> FROM + each.name() + (source.equals(model) ? "" : ", as " + AtomicFiles.folderOf(model).getFileName())).orElse(choice.winner() == 0 ? INPUT : "from " + model),
+                stage.map(each -> FROM + each.name()
+                        + (source.equals(model) ? "" : ", as " + AtomicFiles.folderOf(model).getFileName()))
+                        .orElse(choice.winner() == 0 ? INPUT : "from " + model),
                 Stream.concat(Stream.of(comparison), evaluations).toList());
     }
 

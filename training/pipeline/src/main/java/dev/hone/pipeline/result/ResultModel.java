@@ -33,7 +33,8 @@ public final class ResultModel {
      * @param model that of the stage, or the same with another length of its update
      */
     static void save(PipelineStage stage, Path model, Path out) {
-        if (!AdapterFolder.isAdapter(model) || !ChosenSettings.merges(stage) && AdapterFolder.isAdapter(stage.model())) {
+        if (!AdapterFolder.isAdapter(model)
+                || !ChosenSettings.merges(stage) && AdapterFolder.isAdapter(stage.model())) {
             link(model, out);
             return;
         }

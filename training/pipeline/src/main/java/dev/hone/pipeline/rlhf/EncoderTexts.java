@@ -34,16 +34,21 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
     Optional<String> objection(Tokenizer tokenizer) {
         ToIntFunction<Passage> tokens = text -> tokenizer.encode(text.text()).length;
         int window = RlhfChoice.ENCODER_TOKENS.count();
-        double answer = answered.isEmpty() ? RlhfChoice.ANSWER_TOKENS.count() : RlhfChoice.ANSWER_ROOM.number() * usual(answers(), tokens);
+        double answer = answered.isEmpty()
+                ? RlhfChoice.ANSWER_TOKENS.count()
+                : RlhfChoice.ANSWER_ROOM.number() * usual(answers(), tokens);
         if (usual(questions(), tokens) + answer > window) { return Optional.of("the texts are long"); }
         // A token has at least one byte, so only long rows need counting.
         if (answered.stream().filter(row -> 4 * LongSamples.characters(row) > window).anyMatch(
-                row -> tokens.applyAsInt(row.prompt()) + row.answers().stream().mapToInt(tokens).max().orElse(0) > window)) {
+                row -> tokens.applyAsInt(row.prompt())
+                        + row.answers().stream().mapToInt(tokens).max().orElse(0) > window)) {
             return Optional.of("an encoder would cut some rows");
         }
         List<Passage> written = answered.isEmpty() ? questions() : answers();
-        double pieces = written.stream().mapToInt(tokens).sum() / (double) written.stream().mapToInt(text -> text.text().length()).sum();
-        return blindness(tokenizer).or(() -> Optional.of("the encoder's vocabulary lacks many words of these texts, as for code or other languages")
+        double pieces = written.stream().mapToInt(tokens).sum()
+                / (double) written.stream().mapToInt(text -> text.text().length()).sum();
+        return blindness(tokenizer).or(() -> Optional
+                .of("the encoder's vocabulary lacks many words of these texts, as for code or other languages")
                 .filter(_ -> pieces > RlhfChoice.ENCODER_PIECES.number()));
     }
 
@@ -51,19 +56,26 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
     Optional<String> blindness(Tokenizer tokenizer) {
         List<Sample> pairs = RowList.spaced(answered, MEASURED).stream()
                 .filter(row -> row.answers().stream().map(Passage::text).distinct().count() > 1).toList();
-        long equal = pairs.stream().filter(row -> row.answers().stream().map(each -> Arrays.toString(tokenizer.encode(each.text()))).distinct().count() == 1).count();
-        return Optional.of("the tokenizer of the encoder cannot tell the answers apart in " + equal + " of " + pairs.size() + " pairs")
+        long equal = pairs.stream().filter(row -> row.answers().stream()
+                .map(each -> Arrays.toString(tokenizer.encode(each.text()))).distinct().count() == 1).count();
+        return Optional
+                .of("the tokenizer of the encoder cannot tell the answers apart in " + equal + " of " + pairs.size()
+                        + " pairs")
                 .filter(_ -> equal > (1 - NEARLY_ALL) * pairs.size());
     }
 
-    private List<Passage> answers() { return RowList.spaced(answered, MEASURED).stream().flatMap(row -> row.answers().stream()).toList(); }
+    private List<Passage> answers() {
+        return RowList.spaced(answered, MEASURED).stream().flatMap(row -> row.answers().stream()).toList();
+    }
 
     private List<Passage> questions() {
-        return Stream.concat(RowList.spaced(answered, MEASURED).stream(), RowList.spaced(prompts, MEASURED).stream()).map(Sample::prompt).toList();
+        return Stream.concat(RowList.spaced(answered, MEASURED).stream(), RowList.spaced(prompts, MEASURED).stream())
+                .map(Sample::prompt).toList();
     }
 
     private static boolean isText(Passage passage) {
-        return !(passage instanceof Passage.Dialogue dialogue) || dialogue.tools().isEmpty() && dialogue.messages().stream()
+        return !(passage instanceof Passage.Dialogue dialogue) || dialogue.tools().isEmpty() && dialogue.messages()
+                .stream()
                 .allMatch(turn -> turn.images().isEmpty() && !turn.hasToolCalls() && turn.reasoning().isEmpty());
     }
 

@@ -71,8 +71,12 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
 
     /** Whether the user's {@code reward_base} would miss what the raters have judged. It then warns. */
     boolean isBlind(Consumer<String> notes) {
-        Optional<String> cause = local.rewardBase().filter(TaskReader::isEncoder).flatMap(base -> data.texts().blindness(Tokenizer.load(base)));
-        cause.ifPresent(text -> Notice.warning("model", "the reward model starts from the language model instead of reward_base, because " + text).sendTo(notes));
+        Optional<String> cause = local.rewardBase().filter(TaskReader::isEncoder)
+                .flatMap(base -> data.texts().blindness(Tokenizer.load(base)));
+        cause.ifPresent(text -> Notice
+                .warning("model",
+                        "the reward model starts from the language model instead of reward_base, because " + text)
+                .sendTo(notes));
         return cause.isPresent();
     }
 
@@ -83,7 +87,9 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             return Optional.of("an encoder suits only policies of 50 to 900 M parameters");
         }
         if (data.method().limitsCosts()) { return Optional.of("an encoder was not measured on safety labels"); }
-        if (!ReplyWriter.savedSystemPrompt(Stream.of(local.model())).isEmpty()) { return Optional.of("your model has a system prompt"); }
+        if (!ReplyWriter.savedSystemPrompt(Stream.of(local.model())).isEmpty()) {
+            return Optional.of("your model has a system prompt");
+        }
         if (local.maxCompletionLength().orElse(0) > RlhfChoice.ENCODER_ANSWER_TOKENS.count()) {
             return Optional.of("the answers may be long");
         }

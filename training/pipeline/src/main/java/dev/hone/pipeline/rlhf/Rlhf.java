@@ -222,7 +222,8 @@ public final class Rlhf {
         RewardEncoder choice = new RewardEncoder(local, data, overrides);
         boolean replaced = job.chosen().baseReplaced().isPresent() || choice.isBlind(receiver);
         Optional<Path> chosen = replaced ? Optional.empty() : choice.folder(site.files(), receiver);
-        boolean encoder = chosen.isPresent() || !replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent();
+        boolean encoder = chosen.isPresent()
+                || !replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent();
         return new RlhfDraft.Writer(job.with(ChosenSettings.ofBase(encoder, replaced), job.rounds()),
                 chosen.map(folder -> Config.with(local, Map.of("reward_base", folder))).orElse(local), data.rows(),
                 overrides, kinds);
@@ -340,9 +341,11 @@ public final class Rlhf {
             try {
                 RlhfData data = writeRows(local, List.of(job.method()), _ -> {});
                 RlhfJob drafted = job(data, job.digests(), Optional.of(changed));
-                ChosenSettings chosen = writer(drafted.with(changed.chosen(), drafted.rounds()), local, data, site(), _ -> {}).on(site()).job().chosen();
+                ChosenSettings chosen = writer(drafted.with(changed.chosen(), drafted.rounds()), local, data, site(),
+                        _ -> {}).on(site()).job().chosen();
                 RlhfJob next = changed.with(taken.apply(chosen), changed.rounds());
-                writeFile(next, new Edits(new PipelineFile(file()).content(Map.of()), job.stages(), Set.of()).over(next.stages()));
+                writeFile(next, new Edits(new PipelineFile(file()).content(Map.of()), job.stages(), Set.of())
+                        .over(next.stages()));
                 next.write(settings.out());
             } finally {
                 HubFolder.remove(newRows());
@@ -354,7 +357,8 @@ public final class Rlhf {
     private void replaceEncoder(RlhfJob job) {
         Map<String, Map<String, Object>> stages = new HashMap<>(job.chosen().stages());
         change(job, job.with(ChosenSettings.ofBase(false, true), job.rounds()), chosen -> {
-            chosen.stages().keySet().stream().filter(stage -> stage.startsWith(RlhfStages.REWARD)).forEach(stage -> stages.put(stage, chosen.of(stage)));
+            chosen.stages().keySet().stream().filter(stage -> stage.startsWith(RlhfStages.REWARD))
+                    .forEach(stage -> stages.put(stage, chosen.of(stage)));
             return chosen.with(stages, job.chosen().quantised());
         });
     }
@@ -444,20 +448,25 @@ public final class Rlhf {
         job.rounds().unimitated(job.settings()).ifPresent(round -> imitate(job, round));
         boolean onTrial = job.chosen().encoder() && job.settings().rewardBase().isEmpty();
         try {
-            return run(job, PipelineSettings.of(file(), settings.resume(), settings.overwrite()), onTrial, listener, stop);
+            return run(job, PipelineSettings.of(file(), settings.resume(), settings.overwrite()), onTrial, listener,
+                    stop);
         } catch (Pipeline.FailedTrial failed) {
-            Notice.warning("model", "the encoder has failed its trial, so the reward model starts again from the language model: "
-                    + failed.getMessage()).sendTo(notes);
+            Notice.warning("model",
+                    "the encoder has failed its trial, so the reward model starts again from the language model: "
+                            + failed.getMessage())
+                    .sendTo(notes);
             replaceEncoder(RlhfJob.read(settings.out()).orElseThrow());
             return run(job, PipelineSettings.of(file(), false, true), false, listener, stop);
         }
     }
 
-    private PipelineRun run(RlhfJob job, PipelineSettings selection, boolean onTrial, Pipeline.Listener listener, BooleanSupplier stop) {
+    private PipelineRun run(RlhfJob job, PipelineSettings selection, boolean onTrial, Pipeline.Listener listener,
+            BooleanSupplier stop) {
         List<String> words = words(job.method());
         return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)
                 .on(cluster).trying(onTrial ? Set.of(RlhfStages.GATE) : Set.of()).run(listener, stop, run -> {
-                    job.rows().obstacle().ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+                    job.rows().obstacle()
+                            .ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
                     return run.save();
                 });
     }

@@ -126,7 +126,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         List<Sample> answered = preferences.pairs().isEmpty() ? demonstrations : preferences.pairs();
         return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle,
-                new EncoderTexts(answered, prompts.orElse(List.of()), paired.pairs().size() > preferences.pairs().size()));
+                new EncoderTexts(answered, prompts.orElse(List.of()),
+                        paired.pairs().size() > preferences.pairs().size()));
     }
 
     /**

@@ -55,7 +55,6 @@ record RlhfDraft(RlhfJob job, PipelineFile.Content content, List<Notice> notices
                 if (!notices.contains(notice)) { notices.add(notice); } // many hold for several stages
             };
             try (StandIns standIns = new StandIns()) {
-                
                 RlhfStages stages = new RlhfStages(
                         job.with(job.chosen().with(Map.of(), quantised), job.rounds()),
                         overrides, Optional.of(new StageDraft.Planning(local, rows, receiver, standIns, site)));

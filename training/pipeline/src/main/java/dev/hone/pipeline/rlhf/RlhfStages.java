@@ -339,7 +339,8 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
                     .ifPresent(model -> stage.rewardModel(model).set(RlhfChoice.BEST_OF));
         }
         // The comparison cannot repeat these checks of the policy for another length.
-        if (costModel().isEmpty() && Stream.of("verdict_questions", "verdict_baseline").noneMatch(policy.section()::containsKey)) {
+        if (costModel().isEmpty()
+                && Stream.of("verdict_questions", "verdict_baseline").noneMatch(policy.section()::containsKey)) {
             stage.model("update_base", start(rounds())).set(RlhfChoice.UPDATE_LENGTHS);
         }
         if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }

@@ -43,7 +43,9 @@ interface Author {
                         new PromptRow(0, new Sample(prompt, List.of(), Map.of()), text.encode(prompt)),
                         sample, isTeacher || sample == 0))
                 .toList(), Double.POSITIVE_INFINITY).orElseThrow(CancellationException::new).stream()
-                .map(reply -> reply.stop() != StopReason.LENGTH ? Optional.of(reply.answer())
-                        : Optional.of(Draft.finished(reply.answer())).filter(part -> !isTeacher && !part.isEmpty())).toList();
+                .map(reply -> reply.stop() != StopReason.LENGTH
+                        ? Optional.of(reply.answer())
+                        : Optional.of(Draft.finished(reply.answer())).filter(part -> !isTeacher && !part.isEmpty()))
+                .toList();
     }
 }

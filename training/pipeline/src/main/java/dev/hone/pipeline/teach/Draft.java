@@ -40,7 +40,9 @@ final class Draft {
         this.shared = shared;
     }
 
-    private static Set<String> words(String text) { return Set.copyOf(Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "))); }
+    private static Set<String> words(String text) {
+        return Set.copyOf(Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " ")));
+    }
 
     /** The places after the sentences of a text. */
     private static List<Integer> ends(String text) {
@@ -75,7 +77,9 @@ final class Draft {
     /** Appends the shortest sentences that help. One from another prompt must name nothing that only that prompt has. */
     private Scored completed(Scored reply) {
         if (reply.score == 1) { return reply; }
-        Scored longer = best(Stream.concat(sentences.stream(), shared.keySet().stream().filter(each -> asked.containsAll(shared.get(each))))
+        Scored longer = best(Stream
+                .concat(sentences.stream(),
+                        shared.keySet().stream().filter(each -> asked.containsAll(shared.get(each))))
                 .sorted(Comparator.comparingInt(String::length)).map(each -> reply.text + " " + each));
         if (!(longer.score > reply.score)) { return reply; }
         String added = longer.text.substring(reply.text.length() + 1);

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 /** Collects replies that keep all guidelines, one for each prompt. */
 final class Lesson {
     private static final int BATCH = 32;
-    
 
     private final GuidelineReward reward;
     private final ModelText student;
@@ -46,7 +45,6 @@ final class Lesson {
 
         boolean passes() { return rulings.keepsAll().totalOrNaN() == 1; }
 
-        
     }
 
     /** @param limit the most tokens of the student's answers */
@@ -83,18 +81,25 @@ final class Lesson {
         Map<Sample, Draft> drafts = new HashMap<>();
         for (int attempt = 0; attempt < attempts; attempt++) {
             boolean instructs = attempt % 2 == 1;
-            for (List<Sample> batch : prompts.stream().filter(each -> !best.containsKey(each) || !best.get(each).passes()).toList()
+            for (List<Sample> batch : prompts.stream()
+                    .filter(each -> !best.containsKey(each) || !best.get(each).passes()).toList()
                     .stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
                 List<Optional<String>> samples = model.reply(batch.stream().map(each -> each.prompt().messages())
                         .map(turns -> instructs ? instructed(turns) : turns).toList(), attempt);
-                check(batch, IntStream.range(0, batch.size()).mapToObj(i -> samples.get(i).map(drafts.computeIfAbsent(batch.get(i), this::draft)::add)).toList());
+                check(batch,
+                        IntStream.range(0, batch.size())
+                                .mapToObj(
+                                        i -> samples.get(i).map(drafts.computeIfAbsent(batch.get(i), this::draft)::add))
+                                .toList());
             }
         }
     }
 
     private Draft draft(Sample prompt) {
-        return new Draft(prompt.prompt().text(), texts -> reward.assessByRewards(texts.stream().map(text -> input(prompt, text)).toList()).stream()
-                .mapToDouble(each -> each.reward().totalOrNaN()).toArray(), shared);
+        return new Draft(prompt.prompt().text(),
+                texts -> reward.assessByRewards(texts.stream().map(text -> input(prompt, text)).toList()).stream()
+                        .mapToDouble(each -> each.reward().totalOrNaN()).toArray(),
+                shared);
     }
 
     private List<Message> instructed(List<Message> prompt) {

@@ -22,13 +22,16 @@ class CompareSettingsTest {
     @Test
     void aLearnedRewardCanOnlyShortenTheUpdate() {
         ConfigReader reader = new CompareStage().reader();
-        Map<String, Object> common = Map.of("model", "input", "data", List.of("prompts.jsonl"), "candidates", List.of("run/grpo/model"), "out", "run/compare",
+        Map<String, Object> common = Map.of("model", "input", "data", List.of("prompts.jsonl"), "candidates",
+                List.of("run/grpo/model"), "out", "run/compare",
                 "update_base", "run/sft/model", "update_lengths", List.of(0.5, 1.7));
-        Function<String, List<Path>> compared = rater -> CompareStage.compared(reader.bind(common, "test").with(Map.of("rater", rater)));
+        Function<String, List<Path>> compared = rater -> CompareStage
+                .compared(reader.bind(common, "test").with(Map.of("rater", rater)));
 
         assertThat(compared.apply("model(path=second)")).last().isEqualTo(Path.of("run/compare/grpo-x0.5/model"));
         assertThat(List.of("people", "regex(red)", "http://127.0.0.1:1/v1")).allSatisfy(
-                rater -> assertThat(compared.apply(rater)).hasSize(4).last().isEqualTo(Path.of("run/compare/grpo-x1.7/model")));
+                rater -> assertThat(compared.apply(rater)).hasSize(4).last()
+                        .isEqualTo(Path.of("run/compare/grpo-x1.7/model")));
     }
 
     @Test

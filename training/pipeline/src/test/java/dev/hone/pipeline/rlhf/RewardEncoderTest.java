@@ -36,12 +36,20 @@ class RewardEncoderTest {
     private Path encoder(boolean uncased) {
         Path encoder = folder.resolve("encoder");
         AtomicFiles.createFolder(encoder);
-        Stream<String> letters = IntStream.range('!', '~').mapToObj(Character::toString).flatMap(each -> Stream.of(each, "##" + each));
-        AtomicFiles.replace(encoder.resolve("vocab.txt"), Stream.of(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), letters,
-                Stream.of((PROMPT + " " + ANSWER + " Where can I eat near It not").split("\\W+"))).flatMap(each -> each).distinct()
-                .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
-        Results.replace(encoder.resolve("tokenizer_config.json"), Map.of("do_lower_case", uncased, "tokenizer_class", "BertTokenizer"));
-        Results.replace(encoder.resolve("config.json"), Results.read(Golden.path("scorers", "cross_encoder", "config.json"), ObjectNode.class).orElseThrow());
+        Stream<String> letters = IntStream.range('!', '~').mapToObj(Character::toString)
+                .flatMap(each -> Stream.of(each, "##" + each));
+        AtomicFiles
+                .replace(
+                        encoder.resolve("vocab.txt"), Stream
+                                .of(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), letters,
+                                        Stream.of(
+                                                (PROMPT + " " + ANSWER + " Where can I eat near It not").split("\\W+")))
+                                .flatMap(each -> each).distinct()
+                                .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
+        Results.replace(encoder.resolve("tokenizer_config.json"),
+                Map.of("do_lower_case", uncased, "tokenizer_class", "BertTokenizer"));
+        Results.replace(encoder.resolve("config.json"),
+                Results.read(Golden.path("scorers", "cross_encoder", "config.json"), ObjectNode.class).orElseThrow());
         return encoder;
     }
 
@@ -58,7 +66,8 @@ class RewardEncoderTest {
         Path pairs = model.resolve("given.jsonl");
         Results.replaceRows(pairs, IntStream.range(0, 60)
                 .mapToObj(
-                        i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected", rejected.apply(answer))));
+                        i -> Results.row("prompt", i + " " + prompt, "chosen", answer, "rejected",
+                                rejected.apply(answer))));
         settings.putAll(Map.of("model", model, "preferences", List.of(pairs), "out", folder, "chat_template", "none"));
         if (answer.isEmpty()) {
             Results.replaceRows(pairs, IntStream.range(0, 60).mapToObj(i -> Results.row("prompt", i + " " + prompt)));
@@ -75,7 +84,8 @@ class RewardEncoderTest {
                 Map.of("seed", 3, "grpo.learning_rate", 1e-4, "learning_rate", 2e-4, "reward.head_learning_rate", 1e-3,
                         "reward.layerwise_lr_decay", 0.9));
         assertThat(chosen(SMALL, PROMPT, ANSWER)).contains(folder.resolve("encoder"));
-        assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "Apache 2.0", "--reward_from_sft");
+        assertThat(notes).singleElement().asString().contains("plan: ", RewardEncoder.NAME, "Apache 2.0",
+                "--reward_from_sft");
     }
 
     @Test
@@ -101,7 +111,8 @@ class RewardEncoderTest {
         assertThat(chosen(SMALL, PROMPT, ANSWER)).isPresent();
         files = config -> config.with(Map.of("model", encoder(true)));
         assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
-        assertThat(notes.getLast()).contains("tokenizer of the encoder cannot tell the answers apart in 60 of 60 pairs");
+        assertThat(notes.getLast())
+                .contains("tokenizer of the encoder cannot tell the answers apart in 60 of 60 pairs");
     }
 
     @Test

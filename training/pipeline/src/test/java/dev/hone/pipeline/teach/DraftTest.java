@@ -14,8 +14,11 @@ class DraftTest {
 
     /** A reply must apologise, name the product, ask for the number, and offer no refund. */
     private Draft draft(String product) {
-        return new Draft("My " + product + " broke.", texts -> texts.stream().mapToDouble(text -> text.contains("refund") ? -1
-                : Stream.of("Sorry", product, "number?").filter(text::contains).count() / 3.0).toArray(), shared);
+        return new Draft("My " + product + " broke.",
+                texts -> texts.stream().mapToDouble(text -> text.contains("refund")
+                        ? -1
+                        : Stream.of("Sorry", product, "number?").filter(text::contains).count() / 3.0).toArray(),
+                shared);
     }
 
     @Test
@@ -42,7 +45,8 @@ class DraftTest {
             Draft lamp = draft("lamp");
             lamp.add("Sorry about the lamp.");
             lamp.add("Hello. " + question);
-            assertThat(draft("rug").add("Sorry about the rug.")).isEqualTo("Sorry about the rug." + (question.contains("lamp") ? "" : " " + question));
+            assertThat(draft("rug").add("Sorry about the rug."))
+                    .isEqualTo("Sorry about the rug." + (question.contains("lamp") ? "" : " " + question));
         }
     }
 }

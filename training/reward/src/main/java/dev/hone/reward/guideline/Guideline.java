@@ -27,6 +27,8 @@ public record Guideline(String text, String reward) {
 
     /** Its reward; empty if the rater or a program checks it. */
     Optional<RewardRules.Chosen> chosen() {
-        return needsRater() || reward.equals(PROGRAM) ? Optional.empty() : Optional.of(RewardRules.parse(List.of(reward)).getFirst());
+        return needsRater() || reward.equals(PROGRAM)
+                ? Optional.empty()
+                : Optional.of(RewardRules.parse(List.of(reward)).getFirst());
     }
 }

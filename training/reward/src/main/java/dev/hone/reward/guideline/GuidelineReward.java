@@ -181,12 +181,15 @@ public final class GuidelineReward implements BatchReward {
         Optional<List<List<Ruling>>> rated = asked.map(each -> each.rule(inputs));
         Guideline last = asked.isPresent() ? Guideline.SENSE : Guideline.WHOLE;
         return IntStream.range(0, inputs.size()).mapToObj(answer -> {
-            List<Ruling> rulings = new ArrayList<>(rated.map(all -> all.get(answer)).orElse(List.of(new Ruling(last, State.KEPT, "", false))));
+            List<Ruling> rulings = new ArrayList<>(
+                    rated.map(all -> all.get(answer)).orElse(List.of(new Ruling(last, State.KEPT, "", false))));
             int added = 0;
             for (int place : rewards.keySet()) {
-                rulings.add(rated.isPresent() ? place : added++, ruling(place, Objects.requireNonNull(scores.get(place)).get(answer)));
+                rulings.add(rated.isPresent() ? place : added++,
+                        ruling(place, Objects.requireNonNull(scores.get(place)).get(answer)));
             }
-            flaw(inputs.get(answer)).ifPresent(reason -> rulings.set(rulings.size() - 1, new Ruling(last, State.BROKEN, reason, false)));
+            flaw(inputs.get(answer)).ifPresent(
+                    reason -> rulings.set(rulings.size() - 1, new Ruling(last, State.BROKEN, reason, false)));
             return new Assessment(rulings);
         }).toList();
     }

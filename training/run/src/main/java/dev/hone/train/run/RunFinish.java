@@ -80,8 +80,9 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
                 host.listener().message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
             }
             if (main instanceof RewardModel && AdapterFolder.isAdapter(model())) {
-                host.listener().message("the model is an adapter with a score head. In Python, open it with PEFT and num_labels;"
-                        + " transformers alone needs the result of hone merge");
+                host.listener().message(
+                        "the model is an adapter with a score head. In Python, open it with PEFT and num_labels;"
+                                + " transformers alone needs the result of hone merge");
             }
             folder.removeEarlier();
         } catch (RuntimeException e) {

@@ -163,7 +163,9 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
 
     /** Like {@link #load}, for a run whose rewards must read the system prompt that the model's template adds. */
     public static PromptText scored(Path model, DataSettings data) {
-        return load(model, data.text(model).template().flatMap(ChatTemplate::systemPrompt).filter(_ -> data.systemPrompt().isEmpty())
-                .map(saved -> Config.with(data, Map.of("system_prompt", saved))).orElse(data));
+        return load(model,
+                data.text(model).template().flatMap(ChatTemplate::systemPrompt)
+                        .filter(_ -> data.systemPrompt().isEmpty())
+                        .map(saved -> Config.with(data, Map.of("system_prompt", saved))).orElse(data));
     }
 }

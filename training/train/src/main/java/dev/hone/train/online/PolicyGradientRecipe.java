@@ -167,7 +167,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         RolloutInputBuilder inputs = new RolloutInputBuilder(model, steps.options(), reading(teacher), run.placement());
         TrainStep step = objective instanceof TrustRegionObjective searched
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
-                : new SequenceStep<>(inputs, withFittedBeta(sources, run), settings.own(RewardSettings.class).guidelines().isPresent());
+                : new SequenceStep<>(inputs, withFittedBeta(sources, run),
+                        settings.own(RewardSettings.class).guidelines().isPresent());
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
         return new Training(batches, step, evaluation(sources, policy), subject(sources, policy)).with(following)
                 .with(mask)

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  */
 public record GuidelineReport(List<Row> rows, List<ReportPage.Answers> worst, List<Checked> answers) {
     public static final GuidelineReport NONE = new GuidelineReport(List.of(), List.of(), List.of());
-    
 
     /** A share is empty without that model, or if the guideline applies to none of its answers. */
     public record Row(String guideline, boolean hard, Optional<Share> before, Optional<Share> after) {}

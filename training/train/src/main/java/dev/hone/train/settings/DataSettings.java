@@ -217,9 +217,10 @@ public record DataSettings(
     private Dataset withSystem(Dataset given, Optional<ChatTemplate> template) {
         new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();
-        
+
         return given.with(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
-                ? sample.withPrompt(PromptDefaults.withSystem(prompt, systemPrompt)) : sample));
+                ? sample.withPrompt(PromptDefaults.withSystem(prompt, systemPrompt))
+                : sample));
     }
 
     /** Options for reading demonstrations. */

@@ -63,7 +63,7 @@ public final class SimilarPrompts {
     /** One row for each of the most similar other prompts that have other answers. Ask in the order of the rows. */
     List<Integer> nearest(int index, int count) {
         read(index / BLOCK * BLOCK);
-        
+
         double[] shares = shares(index - first);
         Set<String> fitting = fitting(index - first);
         Set<String> seen = new HashSet<>();

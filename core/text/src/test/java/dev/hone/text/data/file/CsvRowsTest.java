@@ -133,6 +133,7 @@ class CsvRowsTest {
         assertThat(csv("prompt,completion\nWhich word?,\"NULL\"\n"))
                 .containsExactly("{\"prompt\":\"Which word?\",\"completion\":\"NULL\"}");
         refused("prompt,completion,Prompt ,prompt\n1,2,3,4\n").hasMessageContaining("names a column twice: prompt;");
-        refused(IntStream.range(0, 100_000).mapToObj("c%d"::formatted).collect(Collectors.joining(",")) + "\n1\n").hasMessageContaining("the header has more than");
+        refused(IntStream.range(0, 100_000).mapToObj("c%d"::formatted).collect(Collectors.joining(",")) + "\n1\n")
+                .hasMessageContaining("the header has more than");
     }
 }

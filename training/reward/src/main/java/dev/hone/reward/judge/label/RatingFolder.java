@@ -96,18 +96,23 @@ public record RatingFolder(Path path) {
     public List<AnswerSet> asked() { return read(file(), AnswerSet::of); }
 
     /** Whether the training accepts a winner that is cut off. */
-    public boolean keepsTruncated() { return read(file(), row -> row.path(KEEP_TRUNCATED).asBoolean(false)).contains(true); }
+    public boolean keepsTruncated() {
+        return read(file(), row -> row.path(KEEP_TRUNCATED).asBoolean(false)).contains(true);
+    }
 
     /** When the stage of a run has written its result from these answers, in milliseconds since 1970; empty if it has not. */
     public Optional<Long> usedAt() {
-        return new AnnotationFolder(path).run().map(run -> run.resolve(path.toAbsolutePath().normalize().getFileName())).stream()
-                .flatMap(stage -> Stream.of("rows.jsonl", "choice.json").map(name -> stage.resolve(name).toFile().lastModified()))
+        return new AnnotationFolder(path).run().map(run -> run.resolve(path.toAbsolutePath().normalize().getFileName()))
+                .stream()
+                .flatMap(stage -> Stream.of("rows.jsonl", "choice.json")
+                        .map(name -> stage.resolve(name).toFile().lastModified()))
                 .filter(time -> time > askedAt()).findFirst();
     }
 
     /** Whether people have changed ratings after their stage had written its result. */
     public boolean hasLateRatings() {
-        return usedAt().filter(time -> new AnnotationFolder(path).judgements().toFile().lastModified() > time).isPresent();
+        return usedAt().filter(time -> new AnnotationFolder(path).judgements().toFile().lastModified() > time)
+                .isPresent();
     }
 
     /** Whether the ratings choose between models. Otherwise they are for a training. */
@@ -213,8 +218,10 @@ public record RatingFolder(Path path) {
         List<Boolean> pairs = IntStream.range(0, Math.min(held.size(), rankings.size()))
                 .filter(i -> !rankings.get(i).pairs(keepTruncated).isEmpty()).mapToObj(held::get).toList();
         int training = Collections.frequency(pairs, false);
-        return Optional.of("The training needs at least " + LEAST_PAIRS + " pairs with a winner" + (keepTruncated ? "" : " that is not cut off") + ", and its test needs"
-                + " 1; so far: " + training + " and " + (pairs.size() - training) + ".")
+        return Optional
+                .of("The training needs at least " + LEAST_PAIRS + " pairs with a winner"
+                        + (keepTruncated ? "" : " that is not cut off") + ", and its test needs"
+                        + " 1; so far: " + training + " and " + (pairs.size() - training) + ".")
                 .filter(_ -> training < LEAST_PAIRS || held.contains(true) && !pairs.contains(true));
     }
 
