@@ -390,7 +390,7 @@ public final class MethodOptions {
             {@code outlier_penalty}. */
         default B outlierPenalty(double value) { return with("outlier_penalty", value); }
         /** Apply outlier_penalty to copies of the prompt even if more than a tenth of the preferred answers are
-            copies. Default: false. Key: {@code penalise_copies}. */
+            copies. Default: true. Key: {@code penalise_copies}. */
         default B penaliseCopies(boolean value) { return with("penalise_copies", value); }
         /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
             false. Key: {@code stop_on_collapse}. */

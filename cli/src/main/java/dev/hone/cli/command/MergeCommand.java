@@ -28,7 +28,8 @@ public final class MergeCommand extends Command {
     @SettingGroup("Merge")
     record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folders of LoRA adapters or of whole models: a run's"
-                    + " model, its checkpoints, or those of other programs. Several are averaged. Prompt and prefix tuning cannot be merged.")
+                    + " model, its checkpoints, or those of other programs. Several are averaged."
+                    + " Prompt and prefix tuning cannot be merged.")
             List<String> model,
             @Setting(doc = "Weight of each model; default: equal weights that add up to 1. With a base, each scales its model's"
                     + " difference to the base.")

@@ -127,7 +127,7 @@ class PipelineCommandTest {
     @Test
     void trainsOnThePairsOfAnEarlierStage() throws IOException {
         Path file = file(stage("generate", "prompts.jsonl", "reward: length(target=99, unit=characters)", "pairs: true",
-                "num_return_sequences: 4", "temperature: 1", "max_new_tokens: 6"),
+                "num_return_sequences: 4", "temperature: 1", "max_new_tokens: 24", "stop: [e]"),
                 "  - command: dpo\n    data: stage generate(size=4)\n    max_steps: 1\n");
         assertThat(run(file, "--skip", "generate").refusal()).contains("no data of the stage generate");
         assertThat(run(file, "--dpo.data", "stage other").refusal()).contains("stage that writes data: generate");

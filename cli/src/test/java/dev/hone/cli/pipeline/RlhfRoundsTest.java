@@ -87,7 +87,7 @@ class RlhfRoundsTest {
         List<String> tested = texts(first.resolve("rate/held-out.jsonl"), "prompt");
         assertThat(tested).isSubsetOf(texts(first.resolve("data/prompts-held-out.jsonl"), "prompt"))
                 .doesNotContainAnyElementsOf(texts(first.resolve("data/prompts.jsonl"), "prompt"));
-        assertThat(firstLog).contains("up to 60 answers for the training, and 32 for the comparison of 4 models")
+        assertThat(firstLog).contains("up to 60 answers for the training, and 48 for the comparison of 6 models")
                 .containsPattern("on the policy's answers: accuracy .* on " + tested.size() + " pairs")
                 .doesNotContain("does not use the column");
         assertThat(first.resolve("gate/gate.json")).content().contains("policy_accuracy");

@@ -23,7 +23,7 @@ public record AnnotationSettings(
                 + " with new_prompts, rank if records have several answers or a model generates them, yes_no if they"
                 + " have one, otherwise write.")
         Optional<Task> task,
-        @Setting(doc = "Question for yes_no and scale. Default: as before in this folder, or whether the answer is good, or how good it is.")
+        @Setting(doc = "Question for yes_no and scale. Default: the folder's, or whether the answer is good, or how good it is.")
         String question,
         @Setting(min = 2, max = 9, doc = "Highest value of the scale; the lowest is 1. Default: as before in this folder, or 5.")
         Optional<Integer> scale,

@@ -43,7 +43,10 @@ public record FormCommand(String name, String summary, Supplier<ConfigReader> re
                 && !reader.get().keys().contains(key);
     }
 
-    /** The settings as a JSON schema, with the usual and the needed ones. Those of the stages have no default, because the pipeline chooses them. */
+    /**
+     * The settings as a JSON schema, with the usual and the needed ones. Those of the stages have no default, because the pipeline
+     * chooses them.
+     */
     JsonNode schema() {
         ObjectNode schema = schema(reader);
         ObjectNode properties = JsonNodes.object(schema.path("properties"));

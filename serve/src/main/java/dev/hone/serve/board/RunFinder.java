@@ -3,6 +3,7 @@ package dev.hone.serve.board;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.stored.StoredManifest;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** Finds the runs in a folder and its subfolders, such as the runs of a pipeline or a sweep. */
@@ -14,6 +15,7 @@ final class RunFinder {
     private static final Duration REUSED = Duration.ofSeconds(1);
     private static final Pattern PARTS = Pattern.compile("\\..*|checkpoint-\\d+|tensorboard|reference|(model|critic"
             + "|cost_critic)(-adapter)?");
+    private static final Pattern LENGTH = Pattern.compile(".+-x[\\d.]+");
 
     private final Path root;
     private final Map<String, ListedRun> runs = new TreeMap<>();
@@ -47,10 +49,17 @@ final class RunFinder {
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());
             if (rated.filter(each -> each.path().startsWith(child)).isPresent()) { continue; } // a part of this run
-            if (!PARTS.matcher(name).matches() && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+            if (!PARTS.matcher(name).matches() && !isOtherLength(child) && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
                 search(child, id.isEmpty() ? name : id + "/" + name, depth - 1, found, left);
             }
         }
+    }
+
+    /** A comparison keeps models such as {@code grpo-x0.5}. They have a verdict, but no run has written them. */
+    private static boolean isOtherLength(Path folder) {
+        return LENGTH.matcher(String.valueOf(folder.getFileName())).matches() && JobProgress.read(folder).isEmpty()
+                && marks(folder).filter(Files::exists).allMatch(new RunFolder(folder).verdict()::equals)
+                && !Files.exists(folder.resolve(StoredManifest.PIPELINE));
     }
 
     /** The files of which a run, an evaluation or a finished pipeline has at least one. */

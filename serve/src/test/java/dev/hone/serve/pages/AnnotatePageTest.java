@@ -156,7 +156,8 @@ class AnnotatePageTest {
                 """
                         {"prompt": "كيف أطبع قائمة في Python؟", "responses": [\
                         "استخدم حلقة على **a**:\\n```python\\nfor x in a[1:]:\\n    print(f(x))\\n```",\
-                        "`print(a)` تطبع **القائمة** كلها.\\n\\n- سطر واحد\\n- بدون حلقة 2*3*4 __init__ \\u200b\\n[a]: b"]}""")) {
+                        "`print(a)` تطبع **القائمة** كلها.\\n\\n\
+                        - سطر واحد\\n- بدون حلقة 2*3*4 __init__ \\u200b\\n[a]: b"]}""")) {
             Page page = named(server, "Ada", 390, ColorScheme.LIGHT);
             assertThat(page.locator(".answers")).containsText("**a**:\n```python");
             assertThat(page.locator(".answers")).containsText("2*3*4 __init__ U+200B\n[a]: b");

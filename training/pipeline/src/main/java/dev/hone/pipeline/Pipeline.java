@@ -178,7 +178,7 @@ public final class Pipeline {
     public static final class FailedTrial extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        FailedTrial(GateException cause) { super(cause.getMessage(), cause); }
+        FailedTrial(RuntimeException cause) { super(cause.getMessage(), cause); }
     }
 
     /** Makes these stages end the run with {@link FailedTrial} if their test fails. */
@@ -233,9 +233,7 @@ public final class Pipeline {
                 record(isOutdated(decision, run) ? anew(stage) : decision, run, listener, stop);
                 if (run.stopped().isPresent()) { return run; }
             } catch (ModelException | GateException failure) {
-                if (failure instanceof GateException test && trials.contains(stage.name())) {
-                    throw new FailedTrial(test);
-                }
+                if (trials.contains(stage.name())) { throw new FailedTrial(failure); }
                 boolean ofTest = stage.kind().makes() == Stage.Makes.NOTHING
                         || !stage.makesModel() && failure instanceof GateException;
                 if (!ofTest || run.origin().isEmpty()) { throw failure; }

@@ -22,6 +22,7 @@ public final class StoredPipeline {
     /** Replaces the digest of a changed input, until the user restores it or the stage runs again. */
     private static final String CHANGED = "changed";
     private static final Set<String> SET_BY_SWEEP = Set.of("out", "resume", "overwrite", "stop_at");
+    private static final Map<String, String> FORMER_DEFAULTS = Map.of("max_length", "1024", "penalise_copies", "false");
 
     private StoredPipeline() {}
 
@@ -53,7 +54,7 @@ public final class StoredPipeline {
                 renameSettings(entry);
                 stages.stream().filter(stage -> stage.folder().endsWith(name))
                         .forEach(stage -> {
-                            unsetLength(entry.withObjectProperty("settings"), stage);
+                            unsetDefaults(entry.withObjectProperty("settings"), stage);
                             addContents(entry, stage, digests);
                         });
             };
@@ -71,13 +72,14 @@ public final class StoredPipeline {
         entry.set("settings", settings).withObjectProperty(CONTENTS);
     }
 
-    /** A stage without a manifest has stored the former default of {@code max_length} like a setting of the user. */
-    private static void unsetLength(ObjectNode settings, Step stage) {
-        if (settings.path("max_length").asString("").equals("1024")
-                && !stage.config().origins().containsKey("max_length")
-                && !StoredManifest.read(stage.folder()).hasSettings()) {
-            settings.remove("max_length");
-        }
+    /** A stage without a manifest has stored its defaults like settings of the user. */
+    private static void unsetDefaults(ObjectNode settings, Step stage) {
+        FORMER_DEFAULTS.forEach((key, value) -> {
+            if (settings.path(key).asString("").equals(value) && !stage.config().origins().containsKey(key)
+                    && !StoredManifest.read(stage.folder()).hasSettings()) {
+                settings.remove(key);
+            }
+        });
     }
 
     /** @param digests of the finished stages; a result that rests on an unfinished one is outdated */

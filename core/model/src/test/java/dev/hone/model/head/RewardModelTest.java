@@ -262,10 +262,10 @@ class RewardModelTest {
                 .start(HeadOptions.reward(1).withLabels(labels), Optional.empty())) {
             assertThat(model.fresh()).isEmpty();
         }
-        assertThatThrownBy(() -> new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
-                .start(HeadOptions.reward(1), Optional.empty()))
-                .isInstanceOf(ModelException.class).hasMessageContaining("classifier.weight")
-                .hasMessageContaining("[" + labels + ", " + config.get("hidden_size") + "], expected 1 rows");
+        try (RewardModel model = new ScorerLoader(folder, DType.FLOAT32, Device.CPU, Quantisation.NONE)
+                .start(HeadOptions.reward(1), Optional.empty())) {
+            assertThat(model.labels()).as("a new output layer").isOne().isNotEqualTo(labels);
+        }
     }
 
     @Test

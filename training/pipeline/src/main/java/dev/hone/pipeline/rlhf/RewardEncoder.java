@@ -23,8 +23,8 @@ import dev.hone.train.verdict.ReplyWriter;
  */
 record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
     static final String NAME = RlhfChoice.ENCODER_NAME;
-    private static final String DOWNLOAD = "@@DOWNLOAD";
-    private static final String LICENCE = "Apache 2.0";
+    private static final String DOWNLOAD = "92 MB";
+    private static final String LICENCE = "Apache 2.0, but its training data are for research only";
     /** The user has chosen these values for the language model, and they can break an encoder. */
     private static final Set<String> OF_LANGUAGE_MODEL = Set.of("train_mode", "quantisation", "adapter",
             "num_layers_unfrozen", "lisa_activated_layers",
@@ -51,7 +51,7 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             objection = data.texts().objection(Tokenizer.load(folder));
             if (objection.isPresent()) { return rejected(objection.get(), notes); }
             PipelineEstimate.summary("plan: the reward model starts from " + NAME + " (" + LICENCE + ")"
-                    + (cached ? "" : ", a download of " + DOWNLOAD) + ", unless you set --reward_from_sft")
+                    + (cached ? "" : ", a download of " + DOWNLOAD) + ", unless you set --reward_base or --reward_from_sft")
                     .sendTo(notes);
             return Optional.of(folder);
         } catch (HubException missing) {

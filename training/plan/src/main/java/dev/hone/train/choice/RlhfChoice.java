@@ -66,8 +66,8 @@ public enum RlhfChoice {
     ENCODER_ANSWER_TOKENS(256),
     /** The encoder's 512 tokens, without room for its marks and the names of the speakers. */
     ENCODER_TOKENS(480),
-    /** Measured: the tokens for a character are below this for English prose, and above it for code and other languages. */
-    ENCODER_PIECES(0.33),
+    /** Measured tokens for a character: English prose has at most 0.28. Java, Python, German and French have 0.31 or more. */
+    ENCODER_PIECES(0.3),
 
     // The gate
     /** Without a rater, nobody else would notice that the policy learns only the length. */

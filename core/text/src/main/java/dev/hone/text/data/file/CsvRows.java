@@ -46,7 +46,7 @@ final class CsvRows extends RowReader {
     static CsvRows open(TextFile text, String head, char usual) {
         if (head.length() == TextFile.HEAD && head.lines().skip(1).findAny().isEmpty()) {
             throw new DataException(Origin.line(text.file(), 1) + ": the header has more than " + TextFile.HEAD
-                    + " characters; keep only the columns that you need, and check that line breaks separate the rows");
+                    + " characters; expected rows separated by line breaks. Or remove the columns that you do not need");
         }
         TableForm form = TableForm.of(head, usual);
         List<List<String>> rows = form.fromHeader(head);
