@@ -3,7 +3,7 @@ package dev.hone.serve.board;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.judge.label.RatingFolder;
-import dev.hone.stored.StoredManifest;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** Finds the runs in a folder and its subfolders, such as the runs of a pipeline or a sweep. */
@@ -49,7 +49,8 @@ final class RunFinder {
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());
             if (rated.filter(each -> each.path().startsWith(child)).isPresent()) { continue; } // a part of this run
-            if (!PARTS.matcher(name).matches() && !isOtherLength(child) && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+            if (!PARTS.matcher(name).matches() && !isOtherLength(child)
+                    && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
                 search(child, id.isEmpty() ? name : id + "/" + name, depth - 1, found, left);
             }
         }

@@ -51,7 +51,8 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             objection = data.texts().objection(Tokenizer.load(folder));
             if (objection.isPresent()) { return rejected(objection.get(), notes); }
             PipelineEstimate.summary("plan: the reward model starts from " + NAME + " (" + LICENCE + ")"
-                    + (cached ? "" : ", a download of " + DOWNLOAD) + ", unless you set --reward_base or --reward_from_sft")
+                    + (cached ? "" : ", a download of " + DOWNLOAD)
+                    + ", unless you set --reward_base or --reward_from_sft")
                     .sendTo(notes);
             return Optional.of(folder);
         } catch (HubException missing) {

@@ -446,7 +446,9 @@ public final class Rlhf {
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
         RlhfJob job = RlhfJob.read(settings.out()).orElseThrow();
         job.rounds().unimitated(job.settings()).ifPresent(round -> imitate(job, round));
-        boolean onTrial = job.chosen().encoder() && job.settings().rewardBase().isEmpty();
+        // Another reward model would discard a policy that has begun.
+        boolean onTrial = job.chosen().encoder() && job.settings().rewardBase().isEmpty()
+                && !Files.exists(settings.out().resolve(RlhfStages.name(job.method().command(), 1)));
         try {
             return run(job, PipelineSettings.of(file(), settings.resume(), settings.overwrite()), onTrial, listener,
                     stop);
