@@ -3,7 +3,7 @@
 
     bench/ratings.py WORK
 
-Nine tenths of the records are rated already. Each rating includes the status that the page asks for, and the writing
+Up to nine tenths of the records are rated. Each rating includes the status that the page asks for, and the writing
 of its rows for training. Every tenth rating is undone. It needs Linux.
 """
 
@@ -23,6 +23,8 @@ from processes import write_rows
 
 RATERS = 20
 EACH = 20
+KEY = uuid.uuid4().hex
+HEADERS = {"Content-Type": "application/json", "Authorization": f"Bearer {KEY}"}
 
 
 def write_folder(folder: Path, size: int) -> None:
@@ -45,7 +47,7 @@ def write_folder(folder: Path, size: int) -> None:
 def rate(url: str, name: str) -> None:
     def ask(route: str, **body: object) -> dict[str, Any]:
         data = json.dumps({"annotator": name, "id": str(uuid.uuid4()), **body}).encode() if body else None
-        request = urllib.request.Request(f"{url}/annotate/{route}", data, {"Content-Type": "application/json"})
+        request = urllib.request.Request(f"{url}/annotate/{route}", data, HEADERS)
         with urllib.request.urlopen(request) as response:
             answer: dict[str, Any] = json.load(response)
             return answer
@@ -59,8 +61,9 @@ def rate(url: str, name: str) -> None:
 
 
 def milliseconds(hone: Path, folder: Path) -> float:
-    command = [str(hone), "annotate", "--out", str(folder), "--port", "0"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as server:
+    command = [str(hone), "annotate", "--out", str(folder), "--port", "0", "--api_key_env", "RATING_KEY"]
+    env = {**os.environ, "RATING_KEY": KEY}
+    with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as server:
         try:
             url = next(found[0] for line in server.stdout or [] if (found := re.search(r"http://[\d.:]+", line)))
             while not (folder / "trees.jsonl").exists():
