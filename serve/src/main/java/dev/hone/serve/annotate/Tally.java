@@ -38,7 +38,7 @@ final class Tally {
         this.agreement = new Agreement.Counts(task);
     }
 
-    /** Counts the judgements of a new record, or those that replace its former ones. */
+    /** Counts the judgements of a record in the place of its former ones. */
     void update(Item item, List<Judgement> former, List<Judgement> now) {
         if (places.putIfAbsent(item.id(), items.size()) == null) { items.add(item); }
         int place = Objects.requireNonNull(places.get(item.id()));

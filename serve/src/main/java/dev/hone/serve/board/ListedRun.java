@@ -186,7 +186,7 @@ final class ListedRun {
                 .mapToLong(file -> file.toFile().lastModified()).max().orElse(0);
     }
 
-    /** Whether the run has its model, and nothing is left to resume. */
+    /** Whether the run has its model, and needs no resuming. */
     synchronized boolean hasResult() {
         refresh();
         return model().isPresent() && !isInterrupted();

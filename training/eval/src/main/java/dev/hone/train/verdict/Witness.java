@@ -36,7 +36,7 @@ public final class Witness {
     /** Whether a reward has learned from rows. A chat model that judges is the user's rater instead. */
     public static boolean isLearned(RewardRules.Chosen reward) { return !learned(List.of(reward)).isEmpty(); }
 
-    /** The rewards that have learned from rows, also those that check a guideline. */
+    /** The rewards that have learned from rows, also inside a guideline. */
     private static List<RewardRules.Chosen> learned(List<RewardRules.Chosen> rewards) {
         return rewards.stream().flatMap(reward -> switch (reward.settings()) {
             case GuidelineReward.Settings guidelines -> learned(guidelines.rewards()).stream();

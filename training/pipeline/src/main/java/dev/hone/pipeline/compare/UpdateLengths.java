@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * The last candidate of a comparison with a shorter or a longer update. No length suits all tasks, and the training's own
- * reward rises with each. These models have folders like those of stages, inside that of the comparison.
+ * reward rises with each. Each length has a folder like a stage, inside the folder of the comparison.
  */
 record UpdateLengths(Config config) {
     private CompareSettings settings() { return config.get(CompareSettings.class); }

@@ -333,7 +333,7 @@ public final class Rlhf {
     /**
      * Changes the folder's job while it runs, and keeps the user's edits.
      *
-     * @param taken gives the next job's choices from those that a new job would get
+     * @param taken gives the next job's choices, from the choices of a new job
      */
     private void change(RlhfJob job, RlhfJob changed, UnaryOperator<ChosenSettings> taken) {
         RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * A reply that is made of a model's samples for one prompt. A small model seldom keeps all guidelines at once, but often one of
- * them in one sentence. So a sample can end early, or its first sentence can get those of other samples that keep more.
+ * them in one sentence. So a sample can end early, or its first sentence can be followed by sentences of other samples.
  */
 final class Draft {
     /** The most sentences of a sample that can be cut off or moved. It bounds the number of checks. */

@@ -33,7 +33,7 @@ public record Assessment(List<Ruling> rulings) {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** The number of answers that break each guideline, for those that some answer breaks. */
+    /** For each broken guideline, the number of answers that break it. */
     public static Map<Guideline, Long> countBroken(List<Assessment> answers) {
         return answers.stream().flatMap(each -> each.broken().stream())
                 .collect(Collectors.groupingBy(Ruling::guideline, LinkedHashMap::new, Collectors.counting()));
