@@ -120,7 +120,7 @@ class BestOfRoutesTest {
 
     @Test
     void aCompletionCountsAllCandidatesAndReportsTheLogProbsOfItsRequest() throws IOException {
-        String body = "{'prompt': 'Hi', 'max_tokens': 5, 'temperature': 0, 'logprobs': 1, ";
+        String body = "{'prompt': 'Hi', 'max_tokens': 5, 'temperature': 0, 'logprobs': 1, 'seed': 1, ";
         String first = "/choices/0/logprobs/top_logprobs/0";
         Function<JsonNode, Double> highest = answer -> answer.at(first).valueStream().mapToDouble(JsonNode::asDouble)
                 .max().orElseThrow();
@@ -136,7 +136,7 @@ class BestOfRoutesTest {
     void theScorerGetsTheTurnsOfAFormattedPromptAndCandidatesThatDiffer() throws IOException {
         server.json("/v1/completions",
                 "{'prompt': '<|im_start|>system\\nBe brief.<|im_end|>\\n<|im_start|>user\\nHi<|im_end|>\\n<|im_start|>assistant\\n',"
-                        + " 'max_tokens': 5, 'temperature': 1, 'top_k': 1}");
+                        + " 'max_tokens': 5, 'temperature': 1, 'top_k': 1, 'seed': 1}");
 
         assertThat(asked.getLast().messages()).containsExactly(Message.system("Be brief."), Message.user("Hi"));
         assertThat(scored.getLast()).hasSize(4);
