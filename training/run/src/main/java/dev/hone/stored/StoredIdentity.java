@@ -78,12 +78,13 @@ public final class StoredIdentity {
     /** @param stored {@link #json}, with all of today's settings */
     public Converted convertedFor(Present now, JsonNode stored) {
         ObjectNode identity = (ObjectNode) stored.deepCopy();
-        if (checkpoint.format() > WITH_RULES) { return new Converted(identity, false, Optional.empty()); }
+        Optional<String> penalty = adoptCopyPenalty(identity, now);
+        if (checkpoint.format() > WITH_RULES) { return converted(identity, false, penalty, ""); }
         if (!json.has("inputs")) { adoptInputs(identity, now); }
         boolean otherRules = !json.at("/data/token_rules").asString("").equals(TODAYS_RULES);
         Optional<String> change = otherRules
                 ? Optional.of("tokens, pairs and dropout")
-                : Optional.of("dropout").filter(_ -> now.hasOtherMasks());
+                : Optional.of("dropout").filter(_ -> now.hasOtherMasks()).or(() -> penalty);
         ObjectNode rows = (ObjectNode) now.identity.path("content").deepCopy();
         rows.retain(identity.path("content").propertyStream()
                 .filter(each -> DIGEST.matcher(each.getValue().asString("")).find()
@@ -131,6 +132,19 @@ public final class StoredIdentity {
                     || !manifest.origins().containsKey(each.getKey())
                             && value.equals(defaults.path(each.getKey()).toString());
         });
+    }
+
+    /** The default of {@code penalise_copies} was false. Returns the change, if it can affect the run. */
+    private static Optional<String> adoptCopyPenalty(ObjectNode identity, Present now) {
+        String key = "penalise_copies";
+        ObjectNode settings = identity.withObjectProperty("settings");
+        JsonNode value = now.identity.path("settings").path(key);
+        if (!value.asBoolean(false) || settings.path(key).asBoolean(true)
+                || now.job.run().earlier().manifest().origins().containsKey(key)) {
+            return Optional.empty();
+        }
+        settings.set(key, value);
+        return Optional.of("penalty for copies").filter(_ -> settings.path("outlier_penalty").asDouble(0) > 0);
     }
 
     /** Without digests, an input such as a reward model may move only in a pipeline, which has compared it. */
