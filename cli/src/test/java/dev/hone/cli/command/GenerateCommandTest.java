@@ -239,7 +239,7 @@ class GenerateCommandTest {
     @Test
     void equalRewardsMakeNoPairAndNoSuccess() {
         Path pairs = folder.resolve("pairs.jsonl");
-        Cli greedy = Cli.model("generate", "--prompt", "x", "--num_return_sequences", "2", "--max_new_tokens", "3",
+        Cli greedy = Cli.model("generate", "--prompt", "x", "--num_return_sequences", "2", "--choices", "a,b",
                 "--reward", "length(target=20)", "--pairs", "--out", pairs.toString());
         assertThat(greedy.code()).isEqualTo(2);
         assertThat(greedy.err()).contains("no pair was written", "temperature");

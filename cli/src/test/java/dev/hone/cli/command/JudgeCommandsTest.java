@@ -96,7 +96,8 @@ class JudgeCommandsTest {
         credit.set(Integer.MAX_VALUE);
         assertThat(output(rlhf("--resume " + flags, mode))).contains("judged by the judge").doesNotContain(KEY);
         paid.removeIf(asked -> !asked.contains("Flake")); // these requests test the connection
-        assertThat(paid).hasSizeBetween(121, 120 + 2 * 8 + 2 * 8); // ratings, comparisons, and the test of the picks
+        // The ratings, the six pairs of four models in both orders, and the test of the picks.
+        assertThat(paid).hasSizeBetween(121, 120 + 2 * 6 * 8 + 2 * 8);
         assertThat(paid.stream().limit(120)).doesNotHaveDuplicates();
         assertThat(folder.resolve("run/rate/rows.jsonl")).content().contains("the judge");
         assertKeyIsSentAndNotStored();

@@ -138,7 +138,11 @@ class TrainCommandTest {
             ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
         }
         Path data = Files.write(folder.resolve("rows.jsonl"), pairs(4));
-        refused(Cli.run("reward", "--model", model.toString(), "--data", data.toString(), "--chat_template", "none",
-                "--out", folder.resolve("run").toString()), "score.weight", "[3, ", "expected 1 rows");
+        Cli run = Cli.run("reward", "--model", model.toString(), "--data", data.toString(), "--chat_template", "none",
+                "--out", folder.resolve("run").toString());
+        assertThat(run.code()).as(run.err()).isZero();
+        try (RewardModel trained = RewardModel.load(folder.resolve("run/model"), DType.FLOAT32, Device.CPU)) {
+            assertThat(trained.labels()).isOne();
+        }
     }
 }
