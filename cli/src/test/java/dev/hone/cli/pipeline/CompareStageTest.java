@@ -270,6 +270,10 @@ class CompareStageTest {
 
         assertThat(run(flags.split(" ")).out()).contains(
                 "verdict: better: red against the input model, judged by people: 20 wins", "28 ratings are missing");
+
+        preferTheTrainedModel(ratings, 23);
+        assertThat(run(flags.split(" ")).out()).as("late ratings count").contains("judged by people: 23 wins",
+                "25 ratings are missing");
     }
 
     private static void preferTheTrainedModel(RatingFolder ratings, int prompts) throws IOException {

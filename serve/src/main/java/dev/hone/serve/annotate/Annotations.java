@@ -35,6 +35,7 @@ final class Annotations {
     private final Set<String> changed = new LinkedHashSet<>();
     private final boolean keepTruncated;
     private Tally tally;
+    private boolean pruned;
     private final Set<String> seen = new HashSet<>();
     /** The finished judgements that later ones have replaced, by the ids of these. */
     private final Map<String, Judgement> replaced = new HashMap<>();
@@ -97,14 +98,27 @@ final class Annotations {
     synchronized void add(Collection<Item> more) {
         if (task == Task.TREE) {
             roots.addAll(more);
-            int known = items.size();
-            more.forEach(root -> trees.grow(root, this::done, items));
-            items.sequencedValues().reversed().stream().limit(items.size() - known).toList().reversed()
-                    .forEach(item -> tally.update(item, List.of(), of(item.id())));
+            more.forEach(this::plant);
         } else {
-            more.forEach(item -> {
-                if (items.putIfAbsent(item.id(), item) == null) { tally.update(item, List.of(), of(item.id())); }
-            });
+            more.forEach(this::include);
+        }
+    }
+
+    private boolean include(Item item) {
+        boolean isNew = items.putIfAbsent(item.id(), item) == null;
+        if (isNew) { tally.update(item, List.of(), of(item.id())); }
+        return isNew;
+    }
+
+    private void plant(Item root) { if (include(root)) { grow(root); } }
+
+    /** Adds the records for the turns that follow a record. */
+    private void grow(Item item) {
+        for (Item child : trees.children(item, this::done)) {
+            if (!include(child)) { continue; }
+            tally.follow(child, item);
+            changed.add(child.id()); // a turn that returns brings its rows back
+            grow(child);
         }
     }
 
@@ -113,7 +127,7 @@ final class Annotations {
         int before = items.size();
         items.values().removeIf(item -> item.model().equals(model) && of(item.id()).isEmpty()
                 && !open.isOpen(item.id()));
-        recount();
+        if (items.size() < before) { recount(); }
         return before - items.size();
     }
 
@@ -228,12 +242,24 @@ final class Annotations {
     private void store(Judgement judgement) {
         Item item = require(judgement.item());
         logs.apply(item.id()).append(judgement.json(task.text(), item.model(), order(item, judgement.annotator())));
+        List<Judgement> before = done(item.id());
         count(judgement);
-        if (task == Task.TREE) {
+        if (task != Task.TREE) { return; }
+        if (done(item.id()).containsAll(before)) {
+            grow(item);
+        } else { // the turns below a withdrawn one go too, unless another conversation leads to them
             items.clear();
-            roots.forEach(root -> trees.grow(root, this::done, items));
             recount();
+            roots.forEach(this::plant);
+            pruned = true;
         }
+    }
+
+    /** Whether a turn of a tree was withdrawn since the last call. */
+    synchronized boolean takePruned() {
+        boolean was = pruned;
+        pruned = false;
+        return was;
     }
 
     /** Opens the annotator's latest record again. A judgement that the latest one has replaced counts again. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,9 @@ final class Tally {
     private final List<Item> items = new ArrayList<>();
     private final Map<String, Integer> places = new HashMap<>();
     private final BitSet lacking = new BitSet();
+    /** The turns of trees, each with the place of its first record. */
+    private final Map<Integer, Integer> roots = new HashMap<>();
+    private final BitSet turns = new BitSet();
     private final BitSet unsettled = new BitSet();
     private final Map<String, BitSet> judged = new HashMap<>();
     private final Map<String, Map<Judgement.State, Long>> states = new TreeMap<>();
@@ -41,7 +45,7 @@ final class Tally {
     /** Counts the judgements of a record in the place of its former ones. */
     void update(Item item, List<Judgement> former, List<Judgement> now) {
         if (places.putIfAbsent(item.id(), items.size()) == null) { items.add(item); }
-        int place = Objects.requireNonNull(places.get(item.id()));
+        int place = place(item);
         count(item, place, former, -1);
         lacking.set(place, count(item, place, now, 1) < wanted);
         unsettled.set(place, !Ranking.isSettled(now, wanted));
@@ -68,8 +72,28 @@ final class Tally {
         return needed;
     }
 
-    /** The records that lack a judgement, and have none of this annotator. */
-    Stream<Item> needing(String annotator) { return needed(annotator).stream().mapToObj(items::get); }
+    /** Moves a counted record to the end of the tree that has another one. */
+    void follow(Item item, Item above) {
+        int place = place(item);
+        roots.put(place, roots.getOrDefault(place(above), place(above)));
+        turns.set(place);
+    }
+
+    private int place(Item item) { return Objects.requireNonNull(places.get(item.id())); }
+
+    /** The records that lack a judgement, and have none of this annotator. Only the open turns of trees are sorted. */
+    Stream<Item> needing(String annotator) {
+        BitSet needed = needed(annotator);
+        BitSet open = (BitSet) needed.clone();
+        open.and(turns);
+        Map<Integer, List<Integer>> below = open.stream().boxed().collect(Collectors.groupingBy(roots::get));
+        BitSet first = (BitSet) needed.clone();
+        first.andNot(turns);
+        below.keySet().forEach(first::set);
+        return first.stream().boxed()
+                .flatMap(root -> Stream.concat(Stream.of(root), below.getOrDefault(root, List.of()).stream()))
+                .filter(needed::get).map(items::get);
+    }
 
     int countNeeding(String annotator) { return needed(annotator).cardinality(); }
 

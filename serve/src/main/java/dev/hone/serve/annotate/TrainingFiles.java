@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Keeps the files of {@link TrainingRows} in step with the judgements. It writes only the rows of the records that have changed. */
@@ -48,16 +47,16 @@ final class TrainingFiles {
      */
     Map<String, Integer> update(boolean tidy) {
         List<Item> changed = annotations.takeChanged().stream().flatMap(id -> annotations.find(id).stream()).toList();
-        boolean whole = !current || tidy && (patched || !changed.isEmpty());
+        boolean pruned = annotations.takePruned();
+        boolean whole = !current || pruned || tidy && (patched || !changed.isEmpty());
         if (!whole && changed.isEmpty()) { return Map.of(); }
-        whole |= task == Task.TREE
-                || task == Task.SCALE && !lists && changed.stream().anyMatch(item -> item.answers().size() > 1)
+        whole |= task == Task.SCALE && !lists && changed.stream().anyMatch(item -> item.answers().size() > 1)
                 || !files.values().stream().allMatch(RowFile::isIntact);
         current = false;
         if (whole) {
             writeAll();
         } else {
-            for (Object key : changed.stream().map(this::join).distinct().toList()) {
+            for (Object key : changed.stream().flatMap(item -> join(item).stream()).distinct().toList()) {
                 Map<String, List<Map<String, Object>>> rows = rows(key);
                 files.forEach((name, file) -> file.replace(key, rows.getOrDefault(name, List.of())));
             }
@@ -69,34 +68,31 @@ final class TrainingFiles {
         return counts;
     }
 
-    /** Adds a record to its group, and returns the key of that. Labels of equal answers to one prompt count together. */
-    private Object join(Item item) {
-        Object key = task == Task.YES_NO || task == Task.SCALE ? item.prompt() : item.id();
-        groups.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(item);
-        return key;
+    /** Adds a record to its groups, and returns their keys. Labels of equal answers to one prompt count together, as do the turns of a tree. */
+    private List<?> join(Item item) {
+        List<?> keys = task == Task.TREE
+                ? annotations.done(item.id()).stream().map(each -> Trees.tree(item, each)).toList()
+                : List.of(task == Task.YES_NO || task == Task.SCALE ? item.prompt() : item.id());
+        keys.forEach(key -> groups.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(item));
+        return keys;
     }
 
     private Map<String, List<Map<String, Object>>> rows(Object key) {
         Map<Item, List<Judgement>> judged = new LinkedHashMap<>();
         groups.getOrDefault(key, Set.of()).forEach(item -> judged.put(item, annotations.done(item.id())));
         judged.values().removeIf(List::isEmpty);
-        return TrainingRows.of(settings, task, sets, lists, judged);
+        return task == Task.TREE ? Trees.rows(key, judged) : TrainingRows.of(settings, task, sets, lists, judged);
     }
 
     private void writeAll() {
+        List<Item> rated = Stream.concat(retired.stream(), annotations.items().stream())
+                .filter(item -> !annotations.done(item.id()).isEmpty()).toList();
+        lists = rated.stream().anyMatch(item -> item.answers().size() > 1);
+        groups.clear();
+        rated.forEach(this::join);
         Map<String, SequencedMap<Object, List<Map<String, Object>>>> byFile = new HashMap<>();
-        BiConsumer<Object, Map<String, List<Map<String, Object>>>> add = (key, rows) -> rows
-                .forEach((name, own) -> byFile.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put(key, own));
-        if (task == Task.TREE) {
-            add.accept(task, Trees.rows(annotations));
-        } else {
-            List<Item> rated = Stream.concat(retired.stream(), annotations.items().stream())
-                    .filter(item -> !annotations.done(item.id()).isEmpty()).toList();
-            lists = rated.stream().anyMatch(item -> item.answers().size() > 1);
-            groups.clear();
-            rated.forEach(this::join);
-            groups.keySet().forEach(key -> add.accept(key, rows(key)));
-        }
+        groups.keySet().forEach(key -> rows(key)
+                .forEach((name, own) -> byFile.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put(key, own)));
         files.forEach((name, file) -> file.write(byFile.getOrDefault(name, new LinkedHashMap<>())));
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+
 import dev.hone.config.io.Sha256;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
@@ -18,8 +19,6 @@ final class Trees {
     private static final int DIGITS = 16;
 
     private final int maxTurns;
-    /** The record after each written turn, by the id of its judgement. */
-    private final Map<String, Item> children = new HashMap<>();
 
     Trees(AnnotationSettings settings) { this.maxTurns = settings.maxTurns().orElse(USUAL_TURNS); }
 
@@ -51,27 +50,27 @@ final class Trees {
     }
 
     /**
-     * Adds a record and all records below it, depth first. A complete conversation has no record, unless it was
-     * continued under a higher limit.
+     * The records after the written turns of a record. A complete conversation has no record, unless it was continued under a
+     * higher limit.
      *
      * @param done returns the finished judgements of a record
      */
-    void grow(Item item, Function<String, List<Judgement>> done, Map<String, Item> records) {
-        if (records.putIfAbsent(item.id(), item) != null) { return; }
-        for (Judgement judgement : done.apply(item.id())) {
-            Item child = children.computeIfAbsent(judgement.id(), _ -> child(item, judgement));
-            if (spoken(child.prompt()).size() < maxTurns || !done.apply(child.id()).isEmpty()) {
-                grow(child, done, records);
-            }
-        }
+    List<Item> children(Item item, Function<String, List<Judgement>> done) {
+        return done.apply(item.id()).stream().map(judgement -> child(item, judgement))
+                .filter(child -> spoken(child.prompt()).size() < maxTurns || !done.apply(child.id()).isEmpty())
+                .toList();
     }
 
-    /** The rows for training by file: whole dialogues, conversations that end with a written prompt, and the trees. */
-    static Map<String, List<Map<String, Object>>> rows(Annotations annotations) {
+    /** The first turn of a conversation names its tree. */
+    static String tree(Item item, Judgement judgement) {
+        return spoken(item.prompt()).stream().findFirst().map(Message::content).orElse(judgement.text());
+    }
+
+    /** The rows of one tree by file: whole dialogues, conversations that end with a written prompt, and the tree. */
+    static Map<String, List<Map<String, Object>>> rows(Object tree, Map<Item, List<Judgement>> judged) {
         Set<List<Message>> written = new LinkedHashSet<>();
-        for (Item item : annotations.items()) {
-            annotations.done(item.id()).forEach(judgement -> written.add(child(item, judgement).prompt()));
-        }
+        judged.forEach((item, all) -> all.stream().filter(each -> tree(item, each).equals(tree))
+                .forEach(each -> written.add(child(item, each).prompt())));
         Set<List<Message>> dialogues = new LinkedHashSet<>(ending(written, Role.ASSISTANT));
         for (List<Message> turns : ending(written, Role.ASSISTANT)) { // a longer dialogue trains its beginning, too
             for (int end = 1; end < turns.size(); end++) { dialogues.remove(turns.subList(0, end)); }

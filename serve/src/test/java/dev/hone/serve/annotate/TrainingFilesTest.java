@@ -3,7 +3,6 @@ package dev.hone.serve.annotate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.InstantSource;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.serve.Fields;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +90,45 @@ class TrainingFilesTest {
             assertThat(List.of(store.left(), store.pairs(), store.agreement().compared(), store.needing("rater0")))
                     .isEqualTo(List.of(again.left(), again.pairs(), again.agreement().compared(),
                             again.needing("rater0")));
+        }
+    }
+
+    @Test
+    void aWrittenTurnChangesOnlyTheRowsOfItsTree() throws IOException {
+        Random random = new Random(1);
+        AnnotationSettings settings = settings(Map.of("annotators_per_record", 2));
+        try (SyncedLog log = SyncedLog.open(folder.resolve("log"), _ -> {}, _ -> {})) {
+            Function<List<Judgement>, Annotations> open = former -> {
+                Annotations store = new Annotations(Task.TREE, settings, InstantSource.system(), _ -> log,
+                        new OpenRecords(folder.resolve("open")), former);
+                store.add(Trees.roots(20, List.of()));
+                return store;
+            };
+            Annotations store = open.apply(List.of());
+            TrainingFiles files = new TrainingFiles(settings, Task.TREE, store, Map.of(), List.of());
+            for (int step = 0; step < 90; step++) {
+                String name = "rater" + random.nextInt(2);
+                Item next = store.next(name, Annotations.Queue.HELD).orElseThrow();
+                if (step < 60 && random.nextInt(5) == 0) {
+                    store.undo(name);
+                } else {
+                    store.submit(new Judgement("" + step, next.id(), name, Instant.EPOCH, Judgement.State.DONE,
+                            List.of(), false,
+                            "turn " + random.nextInt(30), List.of(), 0), Optional.empty());
+                }
+                files.update(false);
+            }
+            assertThat(folder.resolve("trees.jsonl")).content().as("blanks cover the replaced rows")
+                    .contains(" ".repeat(50));
+            Map<String, List<String>> patched = rows();
+            Annotations again = open
+                    .apply(store.items().stream().flatMap(item -> store.done(item.id()).stream()).toList());
+            files.update(true);
+
+            assertThat(patched).isEqualTo(rows());
+            assertThat(patched.get("demonstrations")).hasSizeGreaterThan(8);
+            assertThat(store.items()).containsExactlyInAnyOrderElementsOf(again.items());
+            assertThat(store.left()).isEqualTo(again.left());
         }
     }
 
