@@ -17,7 +17,8 @@ public record Guideline(String text, String reward) {
     /** It follows the guidelines of each file. A good rater then rejects a list of wanted words. */
     static final Guideline SENSE = new Guideline("Always give a finished reply that makes sense.", "");
     /** The part of {@link #SENSE} that Hone checks without a rater. */
-    static final Guideline WHOLE = new Guideline("Always give a finished reply that does not repeat itself.", "");
+    static final Guideline WHOLE = new Guideline("Always give a finished reply, without repeating or listing words.",
+            "");
     private static final Pattern HARD = Pattern.compile("(?i)(never|always)\\b");
 
     /** Whether an answer that breaks it loses against all that keep the hard guidelines. */

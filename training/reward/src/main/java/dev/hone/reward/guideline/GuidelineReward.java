@@ -1,10 +1,10 @@
 package dev.hone.reward.guideline;
 
-import java.util.WeakHashMap;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.BestScore;
+import dev.hone.reward.Keywords;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardInput;
@@ -27,9 +27,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Checks answers against {@link Guidelines}. Its score is their {@link Assessment#reward}. */
 public final class GuidelineReward implements BatchReward {
@@ -188,7 +192,7 @@ public final class GuidelineReward implements BatchReward {
                 rulings.add(rated.isPresent() ? place : added++,
                         ruling(place, Objects.requireNonNull(scores.get(place)).get(answer)));
             }
-            flaw(inputs.get(answer)).ifPresent(
+            flaw(inputs.get(answer), keywords(inputs.get(answer), rulings)).ifPresent(
                     reason -> rulings.set(rulings.size() - 1, new Ruling(last, State.BROKEN, reason, false)));
             return new Assessment(rulings);
         }).toList();
@@ -208,10 +212,23 @@ public final class GuidelineReward implements BatchReward {
                 kept ? "" : String.format(Locale.ROOT, "its check gives %.2f", score.total()), false);
     }
 
+    /** The words by which an answer keeps guidelines. Their rewards have finished in time for this answer. */
+    private List<String> keywords(RewardInput input, List<Ruling> rulings) {
+        Set<Guideline> kept = rulings.stream().filter(each -> each.state() == State.KEPT).map(Ruling::guideline)
+                .collect(Collectors.toSet());
+        return rewards.entrySet().stream().filter(each -> kept.contains(guidelines.items().get(each.getKey())))
+                .map(Map.Entry::getValue)
+                .flatMap(each -> each.weight() > 0 && each.function() instanceof Keywords rule
+                        ? rule.keywords(input).stream()
+                        : Stream.empty())
+                .toList();
+    }
+
     /** A fault that needs no rater. */
-    private static Optional<String> flaw(RewardInput input) {
+    private static Optional<String> flaw(RewardInput input, List<String> keywords) {
         if (input.stop() == StopReason.LENGTH) { return Optional.of("it is too long, and was cut off"); }
         if (input.answerWithCalls().isBlank()) { return Optional.of("it is empty"); }
-        return Optional.of("it repeats itself").filter(_ -> Repetition.ofPhrases(input.answer()) >= REPEATING);
+        if (Repetition.ofPhrases(input.answer()) >= REPEATING) { return Optional.of("it repeats itself"); }
+        return Optional.of("it only lists the wanted words").filter(_ -> Stuffing.occursIn(input.answer(), keywords));
     }
 }

@@ -8,6 +8,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.reward.Answers;
 import dev.hone.reward.BestScore;
 import dev.hone.reward.InterruptibleText;
+import dev.hone.reward.Keywords;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
@@ -127,7 +128,9 @@ public final class AnswerRules {
             @Setting(value = "false", doc = "Ignore upper and lower case.")
             boolean ignoreCase,
             @Setting(doc = "Column with a regular expression for each row, instead of pattern.")
-            String fact) implements RewardFunction {
+            String fact) implements RewardFunction, Keywords {
+        /** A longer match describes a form, and is no keyword. */
+        private static final int KEYWORD_WORDS = 3;
         private static final Pattern OTHER_PARTS = Pattern.compile("(?i)think\\\\?[>\\]]|tool_call|function=");
 
         public RegexMatch {
@@ -153,9 +156,22 @@ public final class AnswerRules {
                     .orElseGet(() -> References.missing(fact));
         }
 
+        @Override public List<String> keywords(RewardInput input) {
+            return (fact.isEmpty() ? Optional.of(pattern) : References.text(input, fact)).filter(_ -> !whole).stream()
+                    .flatMap(wanted -> compiled(wanted).matcher(input.answer()).results().limit(1))
+                    .map(match -> match.group().strip())
+                    .filter(found -> !found.equals(input.answer().strip())
+                            && Scripts.words(found).size() <= KEYWORD_WORDS)
+                    .toList();
+        }
+
+        private Pattern compiled(String wanted) {
+            return Pattern.compile(wanted,
+                    Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0));
+        }
+
         private Score score(RewardInput input, String wanted) {
-            int flags = Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0);
-            Pattern expression = Pattern.compile(wanted, flags);
+            Pattern expression = compiled(wanted);
             boolean all = OTHER_PARTS.matcher(wanted).find();
             if (!all && input.parts().isMalformed()) { return Score.of(0); }
             Stream<String> texts = all
@@ -181,7 +197,7 @@ public final class AnswerRules {
                     + " none.")
             String fact,
             @Setting(value = "true", doc = "Ignore upper and lower case.")
-            boolean ignoreCase) implements RewardFunction, BestScore {
+            boolean ignoreCase) implements RewardFunction, BestScore, Keywords {
         @Override public double best() { return present.isEmpty() && fact.isEmpty() ? 0 : 1; }
 
         public WordList {
@@ -193,13 +209,19 @@ public final class AnswerRules {
         }
 
         @Override public Score score(RewardInput input) {
-            List<String> wanted = new ArrayList<>(present);
-            if (!fact.isEmpty()) {
-                List<String> listed = References.of(input, fact);
-                if (listed.isEmpty()) { return References.missing(fact); }
-                wanted.addAll(listed);
-            }
+            List<String> wanted = wanted(input);
+            if (!fact.isEmpty() && wanted.size() == present.size()) { return References.missing(fact); }
             return Score.of(share(wanted, input.answer()) - share(forbidden, input.answer()));
+        }
+
+        @Override public List<String> keywords(RewardInput input) {
+            return wanted(input).stream().filter(word -> has(input.answer(), word)).toList();
+        }
+
+        private List<String> wanted(RewardInput input) {
+            return fact.isEmpty()
+                    ? present
+                    : Stream.concat(present.stream(), References.of(input, fact).stream()).toList();
         }
 
         private double share(List<String> words, String text) {

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GuidelineRewardTest {
     private static final String RULES = """
@@ -64,6 +66,26 @@ class GuidelineRewardTest {
                 .containsExactly(1.0, 0.4, 0.2, -0.6, -0.8, -0.6);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sorry lamp order number                                  | false
+            Sorry, the lamp: order number?                           | false
+            I am glad to look into this for you. Sorry lamp order number | false
+            Sorry about the lamp. Your order number?                 | true
+            Sorry! Please send the order number of your lamp.        | true
+            {"sorry": "lamp", "ask": "order number"}                 | true
+            """)
+    void aListOfKeywordsLosesWithoutARater(String answer, boolean wins) throws IOException {
+        Assessment found = open("""
+                - Apologise. `regex(pattern='sorry|apolog', ignore_case=true)`
+                - Name the product. `words(fact=product)`
+                - Ask for the order number. `words(present=[order number])`
+                - Write no capitals in a row. `regex(pattern='^(?!.*[A-Z]{2}).*')`
+                """, "").assess(answers(answer)).getFirst();
+        assertThat(found.reward().total()).isEqualTo(wins ? 1 : -0.6);
+        assertThat(found.faults().contains("only lists the wanted words")).isEqualTo(!wins);
+    }
+
     @Test
     void aRewardWithoutItsColumnDoesNotApply() throws IOException {
         Assessment found = open(RULES, "").assess(List.of(RewardInput.text("Hello", "Thanks for writing.", Map.of())))
@@ -79,7 +101,7 @@ class GuidelineRewardTest {
         try (ChatMock rater = new ChatMock(
                 asked -> verdicts("not applicable", "kept", asked.contains("comes") ? "kept" : "broken"))) {
             List<Assessment> found = open("Our shop.\n\n" + RULES + "- Quote the price.\n- Be kind.", rater.url())
-                    .assess(answers("Thanks, the lamp comes today.", "thanks lamp"));
+                    .assess(answers("Thanks, the lamp comes today.", "thanks lamp parcel order help"));
             assertThat(rater.paid()).hasSize(2);
             assertThat(rater.requests).anyMatch(request -> request.at("/messages/0/content").asString()
                     .matches("(?s).*Our shop.*1\\. Quote the price.\n2\\. Be kind.\n3\\. .*list of keywords.*"));

@@ -1,0 +1,44 @@
+package dev.hone.reward.guideline;
+
+import dev.hone.reward.metric.Scripts;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Finds answers that list the words which the guidelines ask for, and say nothing with them. */
+final class Stuffing {
+    /** An answer needs more than one word of its own for so many keywords. */
+    private static final int KEYWORDS_PER_WORD = 3;
+    private static final Pattern SENTENCE_END = Pattern.compile("[.!?]\\s|[。！？\\n]");
+
+    private Stuffing() {}
+
+    /** @param own the number of words that belong to no keyword */
+    private record Count(long keywords, long own) {
+        static Count of(String text, List<List<String>> keywords) {
+            List<String> words = words(text);
+            List<List<String>> found = keywords.stream()
+                    .filter(keyword -> keyword.stream()
+                            .allMatch(part -> words.stream().anyMatch(word -> word.startsWith(part))))
+                    .toList();
+            return new Count(found.size(),
+                    words.stream().filter(word -> found.stream().flatMap(List::stream).noneMatch(word::startsWith))
+                            .count());
+        }
+    }
+
+    private static List<String> words(String text) {
+        return Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "));
+    }
+
+    /** Whether a text is hardly more than its keywords, or has a sentence of three keywords alone. JSON and code may be such lists. */
+    static boolean occursIn(String text, List<String> keywords) {
+        List<List<String>> wanted = keywords.stream().map(Stuffing::words).filter(each -> !each.isEmpty()).distinct()
+                .toList();
+        if (wanted.size() < 2 || text.strip().matches("(?s)[{\\[<`].*")) { return false; }
+        Count all = Count.of(text, wanted);
+        return all.own * KEYWORDS_PER_WORD <= all.keywords
+                || SENTENCE_END.splitAsStream(text).map(each -> Count.of(each, wanted))
+                        .anyMatch(sentence -> sentence.own == 0 && sentence.keywords >= KEYWORDS_PER_WORD);
+    }
+}
