@@ -101,8 +101,9 @@ def toy_runs(bench: Bench) -> dict[str, Run]:
 
 def real_runs(bench: Bench) -> dict[str, Run]:
     source = bench.data / "commongen"
-    test = chat_prompts(source / "prompts-test.jsonl", 300, bench.work)
-    task = Task(CHAT, test, commongen.score, lambda prompt, text: commongen.score(prompt, text) == 1)
+    parts = [chat_prompts(source / f"prompts-{part}.jsonl", 400, bench.work) for part in ("test", "lite")]
+    test = write_rows(bench.work / "real-prompts.jsonl", [row for part in parts for row in read_rows(part)])
+    task = Task(CHAT, test, commongen.score, lambda prompt, text: max(0, commongen.score(prompt, text) + 3) / 4)
     prompts = chat_prompts(source / "prompts-train.jsonl", 200, bench.work)
     rows = read_rows(source / "demonstrations.jsonl")[:250]
 
@@ -149,16 +150,24 @@ def scores(bench: Bench, task: Task, model: object, title: str) -> list[float]:
     return [100 * task.truth(texts[row["row"]], row["completion"]) for row in read_rows(answers)]
 
 
+def paired_gain(before: list[float], after: list[float]) -> tuple[float, float]:
+    """The mean change, and half the width of its 95 % interval."""
+    changes = [new - old for old, new in zip(before, after, strict=True)]
+    return statistics.mean(changes), 1.96 * statistics.stdev(changes) / math.sqrt(len(changes))
+
+
 def measure(bench: Bench, name: str, run: Run) -> tuple[str, bool]:
     """The row of the table, and whether the verdict agrees with the truth."""
     out = train(bench, name, run)
     before = scores(bench, run.task, run.task.model, name.split("-")[0])
     after = scores(bench, run.task, out / "model", name)
-    changes = [new - old for old, new in zip(before, after, strict=True)]
-    gain, margin = statistics.mean(changes), 1.96 * statistics.stdev(changes) / math.sqrt(len(changes))
+    gain, margin = paired_gain(before, after)
+    flawless, doubt = paired_gain(*([100.0 * (each == 100) for each in points] for points in (before, after)))
     verdict = json.loads((out / "verdict.json").read_text(encoding="utf-8"))["verdict"]
-    agrees = gain > margin if verdict == "better" else not (run.rater and gain >= CLEAR_GAIN)
+    gained = gain > margin and flawless >= -doubt
+    agrees = gained if verdict == "better" else not (run.rater and gain >= CLEAR_GAIN)
     shares = f"{statistics.mean(before):.0f} | {statistics.mean(after):.0f} | {gain:+.0f} ± {margin:.0f}"
+    shares += f" | {flawless:+.0f} ± {doubt:.0f}"
     return f"| `{name}` | {run.kind} | {run.rater} | {shares} | `{verdict}`{'' if agrees else ' **wrong**'} |", agrees
 
 
@@ -176,7 +185,7 @@ def main() -> None:
     if unknown := set(options.runs or []) - set(runs):
         parser.error(f"no run is called {', '.join(sorted(unknown))}: expected {', '.join(runs)}")
     results = [measure(bench, name, runs[name]) for name in options.runs or runs]
-    header = ["| run | planted | rater | before | after | true gain | verdict |", "|---|---|---|---|---|---|---|"]
+    header = ["| run | planted | rater | before | after | true gain | flawless | verdict |", "|---" * 8 + "|"]
     table = "\n".join(header + [row for row, _ in results]) + "\n"
     (options.work / "verdicts.md").write_text(table, encoding="utf-8")
     print(table, end="")
