@@ -31,6 +31,11 @@ public final class JavaProcess {
      * @param log receives standard output and standard error
      */
     public static Process start(String main, List<String> arguments, Path log) throws IOException {
+        return builder(main, arguments, log).start();
+    }
+
+    /** As {@link #start}, for a caller who adds variables. */
+    public static ProcessBuilder builder(String main, List<String> arguments, Path log) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // standard error goes to a file
@@ -41,6 +46,6 @@ public final class JavaProcess {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 }

@@ -1,7 +1,6 @@
 package dev.hone.cli.main;
 
 import module java.base;
-
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Failure;
@@ -43,6 +42,7 @@ import dev.hone.config.Config;
 import dev.hone.config.io.JvmDefaults;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.serve.board.RunStarter;
 import dev.hone.tensor.EngineStart;
 import dev.hone.train.checkpoint.HoneVersion;
 import dev.hone.train.checkpoint.OutFolder;
@@ -97,7 +97,12 @@ public final class Main {
                 && Collections.disjoint(List.of(args), List.of("--help", "-h"))) {
             EngineStart.begin();
         }
-        System.exit(runWatched(List.of(args), Terminal.standard()));
+        int code = runWatched(List.of(args), Terminal.standard());
+        try {
+            if (code == 1 || code == 2) { RunStarter.markFailure(System.getenv()); }
+        } finally {
+            System.exit(code);
+        }
     }
 
     private static int runWatched(List<String> args, Terminal terminal) {

@@ -6,8 +6,10 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.serve.JavaProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +27,16 @@ class MainTest {
         commands().forEach(command -> assertThat(all).contains("  " + command.manual().name() + " ",
                 command.manual().summary()));
         assertThat(all).contains("Exit codes", "HONE_JAVA_HOME");
+    }
+
+    @Test
+    @Tag("slow")
+    void aRunOfTheBoardMarksItsOwnFailure(@TempDir Path folder) throws IOException {
+        ProcessBuilder run = JavaProcess.builder(Main.class.getName(), List.of("data", folder + "/missing.jsonl"), folder.resolve("log"));
+        run.environment().put("HONE_FAILURE_MARK", folder + "/.failed");
+
+        assertThat(run.start().onExit().join().exitValue()).isEqualTo(2);
+        assertThat(folder.resolve(".failed")).exists();
     }
 
     @Test

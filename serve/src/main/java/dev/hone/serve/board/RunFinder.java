@@ -3,7 +3,6 @@ package dev.hone.serve.board;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.judge.label.RatingFolder;
-import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** Finds the runs in a folder and its subfolders, such as the runs of a pipeline or a sweep. */
@@ -13,9 +12,8 @@ final class RunFinder {
     private static final int DEPTH = 6;
     private static final int MOST = 20_000;
     private static final Duration REUSED = Duration.ofSeconds(1);
-    private static final Pattern PARTS = Pattern.compile("\\..*|checkpoint-\\d+|tensorboard|reference|(model|critic"
+    private static final Pattern PARTS = Pattern.compile("\\..*|checkpoint-\\d+|tensorboard|reference|update-lengths|(model|critic"
             + "|cost_critic)(-adapter)?");
-    private static final Pattern LENGTH = Pattern.compile(".+-x[\\d.]+");
 
     private final Path root;
     private final Map<String, ListedRun> runs = new TreeMap<>();
@@ -49,18 +47,11 @@ final class RunFinder {
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());
             if (rated.filter(each -> each.path().startsWith(child)).isPresent()) { continue; } // a part of this run
-            if (!PARTS.matcher(name).matches() && !isOtherLength(child)
+            if (!PARTS.matcher(name).matches()
                     && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
                 search(child, id.isEmpty() ? name : id + "/" + name, depth - 1, found, left);
             }
         }
-    }
-
-    /** A comparison keeps models such as {@code grpo-x0.5}. They have a verdict, but no run has written them. */
-    private static boolean isOtherLength(Path folder) {
-        return LENGTH.matcher(String.valueOf(folder.getFileName())).matches() && JobProgress.read(folder).isEmpty()
-                && marks(folder).filter(Files::exists).allMatch(new RunFolder(folder).verdict()::equals)
-                && !Files.exists(folder.resolve(StoredManifest.PIPELINE));
     }
 
     /** The files of which a run, an evaluation or a finished pipeline has at least one. */

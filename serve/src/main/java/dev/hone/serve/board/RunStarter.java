@@ -1,7 +1,6 @@
 package dev.hone.serve.board;
 
 import module java.base;
-
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -30,6 +29,8 @@ public final class RunStarter {
     static final String FORM = "run-form.json";
     /** Marks a run whose process has ended with an error, also for a later board. */
     private static final String FAILED = ".failed";
+    /** Tells a process the place of its mark. It can outlive its board. */
+    private static final String MARK = "HONE_FAILURE_MARK";
 
     private final Path folder;
     private final Path files;
@@ -181,11 +182,19 @@ public final class RunStarter {
 
     private void launch(List<String> words, Path out) throws IOException {
         Files.deleteIfExists(out.resolve(FAILED));
-        Process process = start(words, out.resolve(RunFinder.LOG));
+        ProcessBuilder builder = JavaProcess.builder(main, words, out.resolve(RunFinder.LOG));
+        builder.environment().put(MARK, out.resolve(FAILED).toString());
+        Process process = builder.start();
+        process.getOutputStream().close();
         started.put(out, process);
         var _ = process.onExit().thenRun(() -> {
             if (hasFailed(process, out)) { AtomicFiles.replace(out.resolve(FAILED), new byte[0]); }
         });
+    }
+
+    /** A process that a board has started calls this before it ends with an error. The board itself marks a killed one. */
+    public static void markFailure(Map<String, String> environment) {
+        Optional.ofNullable(environment.get(MARK)).ifPresent(file -> AtomicFiles.replace(Path.of(file), new byte[0]));
     }
 
     private static boolean hasFailed(Process ended, Path out) {

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.compare;
 
 import module java.base;
-
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
@@ -102,7 +101,7 @@ record CompareSettings(
     /** The folder with the verdict of a candidate: that of its stage, or one of {@link UpdateLengths}. */
     Optional<Path> stage(Path model) {
         return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
-                && (Objects.equals(folder.getParent(), out.getParent()) || out.equals(folder.getParent())));
+                && (Objects.equals(folder.getParent(), out.getParent()) || out.resolve(UpdateLengths.FOLDER).equals(folder.getParent())));
     }
 
     List<String> names() {

@@ -32,6 +32,8 @@ import java.util.stream.Stream;
  * reward rises with each. Each length has a folder like a stage, inside the folder of the comparison.
  */
 record UpdateLengths(Config config) {
+    static final String FOLDER = "update-lengths";
+
     private CompareSettings settings() { return config.get(CompareSettings.class); }
 
     private Path trained() { return Path.of(settings().candidates().getLast()); }
@@ -43,7 +45,7 @@ record UpdateLengths(Config config) {
     }
 
     private Path folder(double length) {
-        return settings().out()
+        return settings().out().resolve(FOLDER)
                 .resolve(settings().stage(trained()).map(stage -> stage.getFileName().toString()).orElse("update")
                         + "-x" + Advice.format(length));
     }

@@ -3,7 +3,6 @@ package dev.hone.pipeline.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-
 import dev.hone.config.ConfigReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +27,10 @@ class CompareSettingsTest {
         Function<String, List<Path>> compared = rater -> CompareStage
                 .compared(reader.bind(common, "test").with(Map.of("rater", rater)));
 
-        assertThat(compared.apply("model(path=second)")).last().isEqualTo(Path.of("run/compare/grpo-x0.5/model"));
+        assertThat(compared.apply("model(path=second)")).last().isEqualTo(Path.of("run/compare/update-lengths/grpo-x0.5/model"));
         assertThat(List.of("people", "regex(red)", "http://127.0.0.1:1/v1")).allSatisfy(
                 rater -> assertThat(compared.apply(rater)).hasSize(4).last()
-                        .isEqualTo(Path.of("run/compare/grpo-x1.7/model")));
+                        .isEqualTo(Path.of("run/compare/update-lengths/grpo-x1.7/model")));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
-
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
@@ -36,7 +35,7 @@ public enum OutFiles {
     STAGE("""
             (gate|choice|looks|verdict|guidelines).json (rows|held-out|preferred|scores|policy-scores).jsonl
             (samples|judge-replies|rows.jsonl.judge-replies).cache
-            *-x*/(verdict.json|manifest.json|trained-prompts.bin) *-x*/model/*"""),
+            update-lengths/*/(verdict.json|manifest.json|trained-prompts.bin) update-lengths/*/model/*"""),
     /** A sweep, without the folders of its trials. */
     SWEEP("sweep.json report.html"),
     /** The results of {@code hone evaluate}. */

@@ -1,7 +1,6 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
-
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
@@ -97,7 +96,11 @@ public record RatingFolder(Path path) {
 
     /** Whether the training accepts a winner that is cut off. */
     public boolean keepsTruncated() {
-        return read(file(), row -> row.path(KEEP_TRUNCATED).asBoolean(false)).contains(true);
+        try (LogReader log = new LogReader(file())) { // all rows have the same value
+            return log.next(row -> row.path(KEEP_TRUNCATED).asBoolean(false)).orElse(false);
+        } catch (IOException failure) {
+            throw AtomicFiles.unreadable(file(), failure);
+        }
     }
 
     /** When the stage of a run has written its result from these answers, in milliseconds since 1970; empty if it has not. */
