@@ -6,7 +6,7 @@ import dev.hone.Trained;
  * The README's classifier: it learns 36 support tickets, and sends new ones to their teams. docs/java.md says how to run
  * it.
  *
- * <p>Leaves out: declining unsure texts, which needs more rows (docs/classifiers.md).
+ * <p>Leaves out: declining unsure texts, which needs more rows (docs/java.md#classifiers).
  */
 void main() {
     Trained run = Hone.train("sentence-transformers/all-MiniLM-L6-v2")

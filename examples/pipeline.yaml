@@ -1,6 +1,6 @@
 # Teaches a model to answer with only the name of a city, and tests it on other countries:
 #   hone pipeline examples/pipeline.yaml
-# A stage takes the settings of its command (docs/pipeline.md). For a file with a reward model and reinforcement
+# A stage takes the settings of its command (docs/training.md#pipelines). For a file with a reward model and reinforcement
 # learning, run hone rlhf --write_only on your preferences.
 out: runs/pipeline
 model: HuggingFaceTB/SmolLM2-135M-Instruct   # later stages continue with the model of the previous one

@@ -18,7 +18,7 @@
       <outputDirectory/>
       <!-- The help and the messages name these files. -->
       <includes>
-        <include>LICENSE</include><include>README*.md</include><include>docs/**</include><include>examples/**</include>
+        <include>LICENSE</include><include>*.md</include><include>docs/**</include><include>examples/**</include>
       </includes>
       <excludes>
         <exclude>**/target/**</exclude><exclude>**/runs/**</exclude>

@@ -54,8 +54,8 @@ class ReadmeTest {
     void bothLanguagesShowTheSameExamples() throws IOException {
         List<Example> examples = examples("README.md");
         assertThat(examples).isEqualTo(examples("README.zh-CN.md")).anyMatch(each -> each.code.contains("hone score"));
-        assertThat(Files.readString(Clone.path("examples/Tickets.java"))).containsIgnoringWhitespaces(
-                examples.stream().filter(Example::java).map(Example::code).toArray(String[]::new));
+        assertThat(examples.stream().filter(Example::java).map(Example::code)).as("the whole program")
+                .containsExactly(Files.readString(Clone.path("examples/Tickets.java")).replaceFirst("(?s)/\\*\\*.*?\\*/\n", ""));
     }
 
     @Test

@@ -363,7 +363,8 @@ public final class MethodOptions {
     /** The settings of {@link dev.hone.train.settings.RolloutSettings.Environment}. */
     public interface Environment<B> extends Configurable<B> {
         /** Environment of the episodes: a Java class, a .java file, a ws:// address (OpenEnv), mcp:COMMAND, mcp:URL,
-            tools, agent:COMMAND or agents:PORT. docs/agents.md describes them. Optional. Key: {@code environment}. */
+            tools, agent:COMMAND or agents:PORT. docs/rewards.md#tools-and-environments describes them. Optional.
+            Key: {@code environment}. */
         default B environment(String value) { return with("environment", value); }
         /** Maximum replies per episode. A whole number of at least 1. Default: 10. Key: {@code max_turns}. */
         default B maxTurns(int value) { return with("max_turns", value); }
@@ -407,8 +408,8 @@ public final class MethodOptions {
     /** The settings of {@link dev.hone.train.settings.SamplerSettings}. */
     public interface Sampler<B> extends Configurable<B> {
         /** Addresses of vLLM, SGLang or hone serve, such as http://host:8000. They generate the completions for
-            training and get the new weights. docs/cluster.md says how to start them. Default: empty. Key:
-            {@code samplers}. */
+            training and get the new weights. docs/gpu.md#several-devices says how to start them. Default: empty.
+            Key: {@code samplers}. */
         default B samplers(String... value) { return with("samplers", List.of(value)); }
         /** Folder through which new weights reach the samplers. They must see it under the same path. Default:
             sampler-weights in out. Optional. Key: {@code sampler_weights}. */

@@ -51,7 +51,7 @@ help:
     Environment variables: HONE_JAVA_HOME (JDK), HONE_HEAP (Java heap, such as 4g), HONE_JAVA_OPTS (other JVM
     options), HONE_BUILD_OPTS (Maven options of the build, such as -Pcuda), HONE_DEBUG=1 (stack traces of all
     errors), HONE_CLASSPATH (jars with plug-ins, docs/java.md), HF_HOME, HF_TOKEN, HF_HUB_OFFLINE and others for the
-    hub (docs/hub.md).
+    hub (docs/data.md#the-hub).
   examples: []
   # Sections of the command list; other commands follow under "Other".
   sections:
@@ -106,7 +106,7 @@ gkd:
 
     Trains the student to predict the teacher's token probabilities over the whole vocabulary (generalised
     knowledge distillation). The completions come from the data, from the student or from the teacher;
-    docs/distillation.md compares these options. The data has the format of hone sft. Output files and --resume
+    docs/training.md#distillation compares these options. The data has the format of hone sft. Output files and --resume
     are the same as for hone sft.
   examples:
     - hone gkd --model models/base --teacher_model models/large --data train.jsonl --out runs/student
@@ -122,7 +122,7 @@ sdft:
 
     The teacher is the initial model with an additional column in its prompt, such as the solution. The student
     does not see this column. The model forgets less than with hone sft on the same completions. See
-    docs/distillation.md.
+    docs/training.md#distillation.
   examples:
     - hone sdft --model models/base --data train.jsonl --out runs/self --privileged_context completion --lmbda 1 --train_mode lora
 
@@ -135,7 +135,7 @@ opd:
     A row of the data: {row}
 
     The student completes the prompts in the data. The reward of each token is the teacher's log-prob minus the
-    student's; no other tokens are compared. See docs/distillation.md.
+    student's; no other tokens are compared. See docs/training.md#distillation.
   examples:
     - hone opd --model models/small --teacher_model models/large --data train.jsonl --out runs/student --lmbda 1
 
@@ -148,7 +148,7 @@ minillm:
     A row of the data: {row}
 
     Like hone gkd with beta 1, with an additional reward for each token: how likely the teacher finds the rest
-    of the student's completion after it. See docs/distillation.md.
+    of the student's completion after it. See docs/training.md#distillation.
   examples:
     - hone minillm --model models/small --teacher_model models/large --data train.jsonl --out runs/student --lmbda 1
 
@@ -162,7 +162,7 @@ gold:
 
     Like hone gkd, for a teacher from another model family. Both models read the same text with their own
     tokenizers. At the positions where both split the text, their sorted token probabilities are compared. See
-    docs/distillation.md.
+    docs/training.md#distillation.
   examples:
     - hone gold --model models/small --teacher_model models/other --data train.jsonl --out runs/student
     - hone gold --model models/small --teacher_model models/other --data train.jsonl --out runs/student --uld_use_hybrid_loss
@@ -216,7 +216,7 @@ train:
       prompts, with --teacher_model or hints    gkd, gold, sdft
 
     Hone prints the equivalent command and the expected time before it loads the model. You can also give every
-    setting of that method. The run ends with a verdict and with report.html. docs/choosing.md has the rules.
+    setting of that method. The run ends with a verdict and with report.html. docs/training.md#settings has the rules.
   main_settings:
     Required: [model, data, out]
     Often needed: [eval_data, prompt_field, completion_field, reward, time_budget, resume, overwrite]
@@ -264,7 +264,7 @@ launch:
     device, for every method. Flags after METHOD are those of the method. There is one progress line and one run
     folder; the logs of the other ranks are next to it, in OUT-rank-1.log and so on. If a rank fails, all ranks
     stop; with --max_restarts they continue from the last checkpoint. Ctrl-C ends the run after the current step
-    with a checkpoint. docs/cluster.md describes training on several hosts.
+    with a checkpoint. docs/gpu.md#several-devices describes training on several hosts.
   examples:
     - hone launch --devices 4 sft --model models/base --data train.jsonl --out runs/chat
     - hone launch --devices 4 ppo ppo.yaml --sharding zero3 --tensor_parallel_size 4
@@ -319,7 +319,7 @@ ratings:
     Reads the folder of a recorder, also while the service runs. For each version of a model, it prints the share of
     good ratings. It then says whether a version is rated better or worse than the one that served beside it. The
     95 % intervals stay valid however often you look. Versions that did not serve at the same time get a warning.
-    docs/ratings.md shows how a service divides its requests between two versions.
+    docs/feedback.md#do-users-prefer-the-new-model shows how a service divides its requests between two versions.
     For the folder of a blind comparison, it prints wins, ties, losses and an interval.
     The flag --ratings of hone rlhf is unrelated: it limits the number of rated answers.
   examples:
@@ -354,7 +354,7 @@ pipeline:
     reinforcement learning and an evaluation. The settings and data of all stages are checked before the first one
     starts. --key value overrides the file in all stages, --STAGE.key value in one. A finished stage runs again only
     if a change affects its result; with --resume, that needs --overwrite. Ctrl-C ends the current stage with a
-    checkpoint. docs/pipeline.md describes the file.
+    checkpoint. docs/training.md#pipelines describes the file.
   examples:
     - hone pipeline examples/pipeline.yaml
     - hone pipeline examples/pipeline.yaml --resume
@@ -367,7 +367,7 @@ recipe:
     Writes a commented pipeline file into the current folder and runs it. Models come from the hub, and data from its authors.
     Each recipe ends with an evaluation before and after training, and a report. The flags of hone pipeline apply:
     --key value overrides the file in all stages, --STAGE.key value in one. An existing file is never overwritten.
-    See docs/recipes.md.
+    See docs/rlhf.md#recipes.
   examples:
     - hone recipe
     - hone recipe sentiment
@@ -381,7 +381,7 @@ sweep:
     log scale) or a list (8,16,32). After each part of the run only the best third continues, from its
     checkpoints; with --reduction_factor 1 all trials run to the end. The output is a table, a page with all
     curves, the best model and its command. Ctrl-C stops the sweep and --resume continues it. In a YAML file,
-    command: names the method. See docs/pipeline.md.
+    command: names the method. See docs/training.md#pipelines.
   examples:
     - hone sweep sft --model models/base --data train.jsonl --eval_split 0.1 --out runs/sweep --learning_rate 1e-5..1e-3:log
     - hone sweep dpo --model models/chat --data pairs.jsonl --eval_split 0.1 --out runs/sweep --beta 0.05,0.1,0.3

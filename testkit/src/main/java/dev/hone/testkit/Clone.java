@@ -17,6 +17,6 @@ public final class Clone {
     /** The runs that the last releases have stored, by commit, with their model and rows. */
     public static Path releases() { return path("testing/suite/src/test/resources/releases"); }
 
-    /** A file or folder of the clone, for example {@code path("docs/serve.md")}. */
+    /** A file or folder of the clone, for example {@code path("docs/shipping.md")}. */
     public static Path path(String name) { return root().resolve(name); }
 }

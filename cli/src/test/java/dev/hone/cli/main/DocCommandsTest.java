@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code ./hone …} in a sentence is run, in the order of the page, in a folder with a tiny model and a few rows under
  * the names that the pages use. What only makes a run long is made short. A training is only planned, unless it is in
  * the README or a later command uses its result. {@code hone …} in a sentence names a command: its flags exist.
- * {@code -Dhone.page=memory} runs one page (a regular expression).
+ * {@code -Dhone.page=training} runs one page (a regular expression).
  */
 @Tag("slow")
 @ExtendWith(QuickChildren.class)
@@ -126,7 +126,7 @@ class DocCommandsTest {
             return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md"),
                     docs.map(file -> Clone.root().relativize(file).toString()).filter(name -> name.endsWith(".md"))
                             .sorted())
-                    .filter(name -> !name.startsWith("docs/objectives/")) // examples of hone help: see MainTest
+                    .filter(name -> !name.startsWith("docs/objectives/") && !name.equals("docs/commands.md")) // examples of hone help: see MainTest
                     .filter(name -> Pattern.compile(System.getProperty("hone.page", "")).matcher(name).find())
                     .filter(name -> !lines(name).isEmpty())
                     .toList();
@@ -137,8 +137,8 @@ class DocCommandsTest {
     @MethodSource("pages")
     void theCommandsOfAPageWork(String page) throws IOException {
         prepare(page);
-        if (page.endsWith("vision.md")) { preparePhotos(); }
-        if (page.endsWith("spring.md") || page.endsWith("ratings.md")) { prepareFeedback(); }
+        if (page.endsWith("data.md")) { preparePhotos(); }
+        if (page.endsWith("feedback.md")) { prepareFeedback(); }
         List<String> failed = new ArrayList<>();
         List<Line> lines = lines(page);
         for (int i = 0; i < lines.size(); i++) {
@@ -359,7 +359,7 @@ class DocCommandsTest {
                 Files.writeString(folder.resolve("runs.yaml"), pipeline(yaml.group(2)));
             }
         }
-        String environment = BLOCK.matcher(text("docs/agents.md")).results().map(block -> block.group(2))
+        String environment = BLOCK.matcher(text("docs/rewards.md")).results().map(block -> block.group(2))
                 .filter(code -> code.startsWith("class Stock")).findFirst().orElseThrow();
         Files.writeString(folder.resolve("Stock.java"), environment);
         for (String name : List.of("config.yaml", "sft.yaml", "recipe.yaml")) {

@@ -47,7 +47,7 @@ class TrlRecipesTest {
     /** The rows {@code | `what TRL says` | `what Hone says` |} of the page. */
     @Test
     void thePageSaysWhatIsRead() throws IOException {
-        List<MatchResult> rows = ROW.matcher(Files.readString(Clone.path("docs/from-trl.md"))).results().toList();
+        List<MatchResult> rows = ROW.matcher(Files.readString(Clone.path("docs/migration.md"))).results().toList();
         assertThat(rows).hasSizeGreaterThan(20);
         for (MatchResult row : rows) {
             boolean online = row.group(2).matches("(reward|num_mini_batches|max_completion|tensor_parallel).*");

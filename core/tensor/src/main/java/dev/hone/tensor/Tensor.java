@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A libtorch tensor: a wrapper of one native handle. Results of ops belong to the innermost open {@link Scope}. Owners
  * of parameters and other long-lived tensors take them out of the scope with {@link Scope#release} and close them.
- * Shapes in comments use one letter per axis (docs/architecture.md). Methods ending in {@code InPlace} change this
+ * Shapes in comments use one letter per axis (ARCHITECTURE.md). Methods ending in {@code InPlace} change this
  * tensor and return void.
  */
 public final class Tensor implements AutoCloseable {

@@ -166,7 +166,7 @@ final class Conversion {
         if (ImageTokenizer.of(model.tokenizer()).isEmpty()
                 && request.messages().stream().anyMatch(Conversion::hasImage)) {
             throw new UnsupportedFeatureException(
-                    "images are not supported by this model: choose one that sees (docs/vision.md)");
+                    "images are not supported by this model: choose one that sees (docs/data.md#images)");
         }
         try {
             return model.withCacheSalt(caller(request.messages())).ask(request(request, model.adapters()));

@@ -110,7 +110,7 @@ class SparkClusterTest {
         String program = Files.readString(Path.of("src/test/java/dev/hone/spark/SupportExample.java"));
         String body = program.substring(program.indexOf("shared) {\n") + 10, program.indexOf("\n    }\n}"))
                 .stripIndent();
-        assertThat(Files.readString(Clone.path("docs/integrations.md"))).contains("```java\n" + body + "\n```");
+        assertThat(Files.readString(Clone.path("docs/java.md"))).contains("```java\n" + body + "\n```");
     }
 
     @Test

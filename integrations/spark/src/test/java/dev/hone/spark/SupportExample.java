@@ -5,7 +5,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-/** The program of docs/integrations.md. */
+/** The program of docs/java.md#other-integrations. */
 final class SupportExample {
     private SupportExample() {}
 

@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.core.env.Environment;
 
-/** The properties below {@code hone}, as docs/spring.md describes them. */
+/** The properties below {@code hone}, as docs/java.md#spring-boot describes them. */
 record HoneProperties(@DefaultValue Map<String, Model> models, @DefaultValue Map<String, Classifier> classifiers,
         int threads, @Nullable Recording recorder) {
     record Model(@DefaultValue("") String location, @DefaultValue("auto") String device,

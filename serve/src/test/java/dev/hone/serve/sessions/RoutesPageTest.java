@@ -31,7 +31,7 @@ class RoutesPageTest {
             # Routes
 
             Bodies are JSON unless the table names another type. Errors have OpenAI's form. If the server has a key, every route
-            needs it; see [who may use the server](serve.md#who-may-use-the-server). The commands also serve their web page at
+            needs it; see [who may use the server](shipping.md#the-server). The commands also serve their web page at
             `/`, its files below `/pages`, and the login of browsers at `/login`.
 
             This page is generated from the code.
@@ -63,23 +63,23 @@ class RoutesPageTest {
                         ColumnSettings.defaults(), Optional.empty(), _ -> {})) {
             Board board = new Board(folder, Optional.of(new RunStarter(folder, "", String::valueOf)));
             return INTRODUCTION
-                    + section("Models", "[`hone serve`](serve.md) has these routes.",
+                    + section("Models", "[`hone serve`](shipping.md#the-server) has these routes.",
                             OpenAiRoutes.of(models, new Metrics()))
                     + section("New weights",
-                            "`hone serve --sampler_weights` has these routes as a [sampler](cluster.md#samplers). They"
+                            "`hone serve --sampler_weights` has these routes as a [sampler](gpu.md#samplers). They"
                                     + " need the training key.",
                             WeightRoutes.of(models, folder))
                     + section("Files and fine-tuning jobs",
-                            "`hone serve` has these routes if it offers [fine-tuning jobs](from-openai.md). The key of"
+                            "`hone serve` has these routes if it offers [fine-tuning jobs](migration.md#openai). The key of"
                                     + " chat clients\ndoes not open them.",
                             jobs.routes())
                     + section("Recorded agents",
-                            "A run has these routes while it [trains an agent](serve.md#train-an-agent).",
+                            "A run has these routes while it [trains an agent](shipping.md#the-server).",
                             new SessionRoutes(new Sessions(), new Metrics()).routes())
-                    + section("Board", "The page of [`hone board`](board.md) uses these routes.",
+                    + section("Board", "The page of [`hone board`](training.md#the-board) uses these routes.",
                             Stream.concat(board.routes().stream(),
                                     Stream.of(new RaterKeys("key").route(board, String::new))).toList())
-                    + section("Annotation", "The page of [`hone annotate`](annotate.md) uses these routes.",
+                    + section("Annotation", "The page of [`hone annotate`](feedback.md) uses these routes.",
                             annotation.routes());
         }
     }

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The code agrees with docs/architecture.md. */
+/** The code agrees with ARCHITECTURE.md. */
 @Tag("slow")
 class ArchitecturePageTest {
-    private static final String PAGE = Project.read(Clone.path("docs/architecture.md"));
+    private static final String PAGE = Project.read(Clone.path("ARCHITECTURE.md"));
 
     /** The rows of the table of packages: a module, and its packages from left to right. */
     static Stream<List<String>> packageRows() {

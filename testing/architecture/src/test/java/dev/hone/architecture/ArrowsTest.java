@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The arrows between modules (docs/architecture.md): each module may use those that are named for it, and no other. */
+/** The arrows between modules (ARCHITECTURE.md): each module may use those that are named for it, and no other. */
 @Tag("slow")
 class ArrowsTest {
     private static final Map<String, List<String>> ARROWS = Map.ofEntries(

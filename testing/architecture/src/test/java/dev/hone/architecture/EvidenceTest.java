@@ -74,7 +74,7 @@ class EvidenceTest {
     /** The table at the top of the page lists the choices of {@code hone train}. */
     @Test
     void trainChoosesNoExperimentalMethod() {
-        List<String> chosen = Project.read(Clone.path("docs/choosing.md")).split("\n## ")[0].lines()
+        List<String> chosen = Project.read(Clone.path("docs/training.md")).split("\n## ")[0].lines()
                 .filter(line -> line.startsWith("| ")).flatMap(row -> CODE.matcher(row.split("\\|")[2]).results())
                 .map(name -> name.group(1)).toList();
         assertThat(chosen).contains("sft", "ilql", "gold", "sdft").noneMatch(method -> manual(method).experimental());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import org.junit.jupiter.api.Test;
 
-/** Hone runs inside other programs. docs/install.md lists what it changes for their whole process. */
+/** Hone runs inside other programs. docs/start.md lists what it changes for their whole process. */
 class GlobalStateTest {
     private static List<String> classesWith(String code) {
         Predicate<String> found = Pattern.compile(code).asPredicate();

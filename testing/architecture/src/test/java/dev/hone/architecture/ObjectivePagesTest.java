@@ -55,7 +55,7 @@ class ObjectivePagesTest {
                 """
                         # Training methods
 
-                        Each method is a command, such as `hone dpo`. [Choosing a method](../choosing.md) compares them.
+                        Each method is a command, such as `hone dpo`. [Choosing a method](../training.md#settings) compares them.
 
                         | method | description | [evidence](#evidence) |
                         |---|---|---|

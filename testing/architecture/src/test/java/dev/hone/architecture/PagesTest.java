@@ -3,16 +3,17 @@ package dev.hone.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.pipeline.stage.Stage;
 import dev.hone.cli.Command;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.family.Families;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.registry.RewardRules;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the pages point at is there. */
 class PagesTest {
@@ -25,7 +26,7 @@ class PagesTest {
     private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-]|\\.[a-z])");
     /** Settings of all commands, flags that are no settings, and flags of spark-submit, docker and the linters. */
     private static final Set<String> SETTINGS = Stream
-            .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix"),
+            .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix", "key"),
                     Stream.concat(
                             Stream.concat(Main.COMMANDS.all().stream(), Stream.of(planOfPipelines()))
                                     .map(Command::settings),
@@ -40,7 +41,7 @@ class PagesTest {
     static Stream<Path> pages() {
         Path root = Project.root();
         return Stream.concat(
-                Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md", "testing/README.md").map(root::resolve),
+                Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "KERNELS.md", "testing/README.md").map(root::resolve),
                 Project.files(root.resolve("docs"), ".md").stream());
     }
 
@@ -81,7 +82,7 @@ class PagesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void settingsExist(Path page) {
-        if (page.getFileName().toString().startsWith("from-") || page.endsWith("testing/README.md")) { return; }
+        if (page.endsWith("migration.md") || page.endsWith("testing/README.md")) { return; }
         List<String> unknown = SETTING.matcher(Project.read(page)).results().map(match -> match.group(1)).distinct()
                 .filter(name -> !SETTINGS.contains(name)).toList();
         assertThat(unknown).isEmpty();
@@ -117,26 +118,32 @@ class PagesTest {
         assertThat(Project.read(Project.root().resolve("README.md")).lines()).hasSizeLessThanOrEqualTo(120);
     }
 
-    /** Judges have a section each, which tells their settings. */
     @Test
-    void everyRewardHasItsRowWithItsSettings() {
-        String page = Project.read(Project.root().resolve("docs/rewards.md"));
-        RewardRules.KINDS.forEach((name, type) -> {
-            String row = page.lines().filter(line -> line.startsWith("|") && line.contains("`" + name + "`"))
-                    .findFirst()
-                    .orElse("");
-            assertThat(row).as("the row of %s", name).isNotEmpty();
-            if (!type.getPackageName().contains(".judge")) {
-                assertThat(Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName)
-                        .map(key -> "`" + key.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT) + "`"))
-                        .allMatch(row::contains);
-            }
-        });
+    void everyRewardHasItsRow() {
+        List<String> rows = Project.read(Project.root().resolve("docs/rewards.md")).lines().filter(line -> line.startsWith("|")).toList();
+        assertThat(RewardRules.KINDS.keySet()).allMatch(name -> rows.stream().anyMatch(row -> row.contains("`" + name + "`")));
+    }
+
+    @Test
+    void theManualIsShort() {
+        Path docs = Project.root().resolve("docs");
+        List<Integer> words = pages().filter(page -> page.getParent().equals(docs) || page.equals(docs.resolveSibling("README.md"))
+                || page.endsWith("CONTRIBUTING.md")).map(Project::read).filter(text -> !text.contains("This page is generated"))
+                .map(text -> text.split("\\s+").length).toList();
+        assertThat(words).allMatch(count -> count <= 4_000);
+        assertThat(words.stream().mapToInt(Integer::intValue).sum()).isLessThanOrEqualTo(38_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/guidelines.md", "docs/feedback.md#rate-with-a-team", "docs/verdict.md",
+            "docs/shipping.md#ollama-and-llamacpp", "docs/gpu.md#rent-a-gpu"})
+    void bothReadmesLeadToTheMainJobs(String link) {
+        assertThat(List.of("README.md", "README.zh-CN.md")).allMatch(name -> Project.read(Project.root().resolve(name)).contains("(" + link + ")"));
     }
 
     @Test
     void everyFamilyHasItsRow() {
-        String page = Project.read(Project.root().resolve("docs/models.md"));
+        String page = Project.read(Project.root().resolve("docs/families.md"));
         assertThat(Families.decoders()).allMatch(family -> page.contains("`" + family + "`"));
         assertThat(Families.decoders()).allSatisfy(family -> assertThat(DefaultConfigs.of(family)).isNotEmpty());
     }

@@ -115,12 +115,12 @@ final class PublicApi {
                         .flatMap(group -> Stream.of(clone.resolve(group).toFile().listFiles()).map(File::toPath)));
     }
 
-    /** The page on the architecture is for contributors. */
+    /** Without the pages on commands, and a baseline's page on the architecture, which is for contributors. */
     private static Stream<Path> manual(Path clone) {
         Stream<Path> pages = Stream.of("docs", "examples")
                 .flatMap(folder -> Project.files(clone.resolve(folder), ".md").stream());
         return Stream.concat(pages, Stream.of("README.md", "README.zh-CN.md").map(clone::resolve))
-                .filter(page -> !page.endsWith("architecture.md"));
+                .filter(page -> !page.endsWith("architecture.md") && !page.endsWith("commands.md") && !page.endsWith("reward-settings.md"));
     }
 
     private void addWords(String code) {

@@ -3,27 +3,33 @@ package dev.hone.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.Manual;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.SettingsTable;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.choice.MainSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** The pages of settings equal the records. {@code -Dhone.docs=write} writes them again. */
 class SettingsPageTest {
     private static final String WRITE = "testing/run SettingsPageTest -Dhone.docs=write";
 
+    private static final List<String> OWN_PAGES = List.of("serve", "evaluate", "benchmark");
+
     @Test
     void thePageOfTrainingIsNotStale() throws IOException { compare("docs/settings.md", text()); }
 
     @ParameterizedTest
-    @ValueSource(strings = {"serve", "evaluate", "benchmark"})
+    @FieldSource("OWN_PAGES")
     void thePageOfACommandIsNotStale(String name) throws IOException {
         String head = """
                 # Settings of `hone %s`
@@ -32,8 +38,52 @@ class SettingsPageTest {
 
                 This page is generated from the code.
                 """.formatted(name, name.equals("serve") ? "The server's page" : "Evaluation",
-                name.equals("serve") ? name : "evaluation");
+                name.equals("serve") ? "shipping" : "evaluation");
         compare("docs/settings-" + name + ".md", head + tables(Main.COMMANDS.require(name).settings()));
+    }
+
+    @Test
+    void thePageOfRewardsIsNotStale() throws IOException {
+        StringBuilder text = new StringBuilder("""
+                # Settings of rewards
+
+                Write them as `NAME(key=value, …)`. The first setting needs no key. [Rewards](rewards.md#built-in-rewards) explains the scores.
+
+                This page is generated from the code.
+                """);
+        new TreeMap<>(RewardRules.KINDS).forEach((name, type) -> text.append("\n## " + name + "\n\n")
+                .append(keys(type).isEmpty() ? "It has no settings.\n" : SettingsTable.of(type)));
+        compare("docs/reward-settings.md", text.toString());
+    }
+
+    /** Each command, with the settings that no other page has. */
+    @Test
+    void thePageOfCommandsIsNotStale() throws IOException {
+        StringBuilder text = new StringBuilder("""
+                # Commands
+
+                `hone help COMMAND` also prints examples. The [methods](objectives/README.md) of training have their own pages.
+                A command can share further [settings](settings.md) with them, or with a command above it.
+
+                This page is generated from the code.
+                """);
+        Set<Class<? extends Record>> shown = new HashSet<>();
+        Objectives.commands().forEach(method -> shown.addAll(Methods.settings(method)));
+        OWN_PAGES.forEach(name -> shown.addAll(Main.COMMANDS.require(name).settings()));
+        for (Command command : Main.COMMANDS.all()) {
+            Manual manual = command.manual();
+            if (Objectives.find(manual.name()).isPresent()) { continue; }
+            text.append("\n## " + manual.name() + "\n\n```text\n" + manual.purpose().strip() + "\n```\n");
+            if (OWN_PAGES.contains(manual.name())) { text.append("\nSee [its settings](settings-" + manual.name() + ".md).\n"); }
+            command.settings().stream().filter(type -> shown.add(type) && !keys(type).isEmpty())
+                    .forEach(type -> text.append("\n" + SettingsTable.of(type)));
+        }
+        text.append("\n## Stages\n\nThese exist only in a [pipeline](training.md#pipelines).\n");
+        for (Stage stage : Main.COMMANDS.stages()) {
+            List<String> tables = stage.settings().stream().filter(shown::add).map(SettingsTable::of).toList();
+            if (!tables.isEmpty()) { text.append("\n### The stage " + stage.name() + "\n\n" + String.join("\n", tables)); }
+        }
+        compare("docs/commands.md", text.toString());
     }
 
     private static void compare(String name, String text) throws IOException {

@@ -23,9 +23,11 @@ class SnippetsTest {
     @TempDir
     Path folder;
 
-    static Stream<String> snippets() { return snippetsOf("(?!integrations).*"); } // SparkClusterTest runs its snippet
+    static Stream<String> snippets() { // SparkClusterTest and ReadmeTest run the others
+        return snippetsOf("(?!README).*").filter(snippet -> !snippet.contains("SparkTrainer"));
+    }
 
-    static Stream<String> guideSnippets() { return snippetsOf("guide-.*").distinct(); } // ReadmeTest runs the README
+    static Stream<String> guideSnippets() { return snippetsOf("(rewards|shipping).md"); }
 
     private static Stream<String> snippetsOf(String pages) {
         return PagesTest.pages().filter(page -> page.getFileName().toString().matches(pages))

@@ -39,7 +39,7 @@ class BootVersionsTest {
             "-Dhone.version=" + VERSION);
     /**
      * What does not link with Spring AI 1.1: the starter's code for Spring AI 2, and the trainer's use of two libraries
-     * that Spring AI brings in an older major version (docs/spring.md, "Versions").
+     * that Spring AI brings in an older major version (docs/java.md, "Versions").
      */
     private static final Pattern SPRING_AI_1 = Pattern.compile(
             "^dev/hone/spring/SchemaOptions|ChatModel\\.getOptions|-> (com/networknt|io/modelcontextprotocol/json)/");

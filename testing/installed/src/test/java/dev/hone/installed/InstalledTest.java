@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every way to install Hone that {@code docs/install.md} names, tried as a user would: a clone from a git URL, its
+ * Every way to install Hone that {@code docs/start.md} names, tried as a user would: a clone from a git URL, its
  * archive, and projects of Maven, Gradle and JBang that see only the artifacts. All folders have blanks and umlauts.
  *
  * <p>The clone has the last commit. It is built and installed once per commit, into a local repository that is empty

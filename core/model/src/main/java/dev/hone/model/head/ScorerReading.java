@@ -180,7 +180,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         return new ScorerReading(input, Optional.empty(), Optional.of(new Guess(key, "the files of " + folder
                 + " do not show how the model was trained to read. Hone passes " + assumed + ". If its model card"
                 + " differs, set " + ScorerInput.KEY + " to " + key + "=" + other + ", or set chat_template."
-                + " docs/scorers.md shows where")));
+                + " docs/rewards.md#reward-models shows where")));
     }
 
     private ScorerReading withUnpooledPrefix(Path text, HubConfig config) {

@@ -51,7 +51,7 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
         for (String key : changes.keySet()) {
             if (!values.wasAsked(key)) {
                 throw new ModelException("image_processor names " + key + ", which the processor of this model does not"
-                        + " read: docs/vision.md lists the keys");
+                        + " read: docs/data.md#images lists the keys");
             }
         }
         return Optional.of(processor);

@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Generates the table of families and features in docs/models.md. It tries the adapters on a tiny model of each family. */
+/** Generates the table of families and features in docs/families.md. It tries the adapters on a tiny model of each family. */
 @Tag("slow")
 class FamilyTableTest {
-    /** The families of the models in testing/checks/published.py and docs/scorers.md. */
+    /** The families of the models in testing/checks/published.py and docs/rewards.md. */
     private static final Set<String> PUBLISHED = Set.of("llama", "gpt2", "t5", "bert", "distilbert", "roberta",
             "modernbert", "mpnet", "deberta-v2", "granitemoehybrid");
     /** Multimodal forms with a name other than the family's. */
@@ -71,13 +71,13 @@ class FamilyTableTest {
                 | published weights tried | %s |
                 """.formatted(names(families, Features::images), names(families, Features::gguf),
                 names(families, each -> !each.parallel()), names(families, each -> PUBLISHED.contains(each.family())));
-        Path page = Clone.path("docs/models.md");
+        Path page = Clone.path("docs/families.md");
         String text = Files.readString(page).replace("\r", "");
         int start = text.indexOf("| feature | families |");
         String expected = text.substring(0, start) + table + text.substring(text.indexOf("\n\n", start) + 1);
         if ("write".equals(System.getProperty("hone.docs"))) { Files.writeString(page, expected); }
         assertThat(Files.readString(page))
-                .as("docs/models.md; write it anew by running this test with -Dhone.docs=write")
+                .as("docs/families.md; write it anew by running this test with -Dhone.docs=write")
                 .isEqualToNormalizingNewlines(expected);
     }
 

@@ -36,7 +36,7 @@ public record Platform(String system, String arch, String version) {
                     + " arm64. On an Intel Mac, use Hone's Docker image, or" + server);
             case "windows-arm64" -> Optional.of("This JDK is for arm64. Use a JDK for x64, or" + server);
             case "linux-arm64" -> Optional.of("Hone has none for Linux on arm64. Run classifiers and scorers here"
-                    + " after hone export --type onnx (see docs/guide-shipping.md), or" + server);
+                    + " after hone export --type onnx (see docs/shipping.md), or" + server);
             default -> Optional.of("Hone has none for " + name() + ". Programs here can" + server);
         };
     }

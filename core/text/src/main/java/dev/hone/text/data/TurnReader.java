@@ -290,7 +290,7 @@ public final class TurnReader {
         return value.valueStream().filter(part -> !isThinking(part)).map(part -> {
             if (RowImages.isPart(part)) {
                 throw row.bad(at + "." + key, "found an image, expected parts of type text only: images need a model"
-                        + " that sees (docs/vision.md)");
+                        + " that sees (docs/data.md#images)");
             }
             if (!part.path("text").isString()) {
                 throw row.unexpected(at + "." + key, part, part.path("type").asString("text").equals("text")

@@ -40,7 +40,7 @@ public final class ImageTokenizer implements Tokenizer {
     public static void requireSupport(Tokenizer tokenizer, String text) {
         if (of(tokenizer).isEmpty() && Image.occursIn(text)) {
             throw new DataException("found an image, but the model reads only text: choose a model that sees, with"
-                    + " its preprocessor_config.json (docs/vision.md)");
+                    + " its preprocessor_config.json (docs/data.md#images)");
         }
     }
 

@@ -105,7 +105,7 @@ public final class ChatTemplate {
     }
 
     /**
-     * A built-in template, with generation marks around each reply and its end token; see docs/chat-templates.md.
+     * A built-in template, with generation marks around each reply and its end token; see docs/data.md#chat-templates.
      * Those without their own end mark need the special token {@code eos_token}.
      *
      * @throws TemplateException for an unknown name

@@ -1,6 +1,6 @@
 package dev.hone.objective.registry;
 
-/** Types of supervision, each with its default method. {@code docs/choosing.md} compares the methods. */
+/** Types of supervision, each with its default method. {@code docs/training.md#settings} compares the methods. */
 public enum Supervision {
     DEMONSTRATIONS("demonstrations", Objectives.DEMONSTRATIONS),
     PAIRS("pairs of a better and a worse completion", "dpo"),

@@ -3,7 +3,7 @@ package dev.hone.train.choice;
 import module java.base;
 import dev.hone.objective.registry.MethodKind;
 
-/** The range of the learning rates in published recipes for 1 to 9 B parameters. docs/choosing.md names them. */
+/** The range of the learning rates in published recipes for 1 to 9 B parameters. docs/training.md#settings names them. */
 record PublishedRates(double lowest, double highest) {
     /** Unusually large weights can raise a rate by this factor at most. */
     private static final double MOST_EXCESS = 2;

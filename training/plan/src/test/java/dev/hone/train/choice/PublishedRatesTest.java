@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PublishedRatesTest {
-    /** Each line has the rates of the recipes in docs/choosing.md. */
+    /** Each line has the rates of the recipes in docs/training.md. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             sft           | DEMONSTRATIONS | lora qlora | tinker=2e-4 zephyr=2e-4 unsloth=2e-4

@@ -1,7 +1,6 @@
 package dev.hone.train.run;
 
 import module java.base;
-
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -39,7 +38,7 @@ public final class MethodChoice {
             Optional<Path> rewardModel,
             @Setting(files = true, doc = "Markdown file with guidelines, which are the reward; docs/guidelines.md describes it.")
             Optional<Path> guidelines,
-            @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.")
+            @Setting(doc = "Environment with tools and a reward; docs/rewards.md#tools-and-environments describes them.")
             Optional<String> environment,
             @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of a teacher.")
             Optional<Path> teacherModel,

@@ -127,7 +127,7 @@ public record RolloutSettings(
     @SettingGroup("Environment")
     public record Environment(
             @Setting(doc = "Environment of the episodes: a Java class, a .java file, a ws:// address (OpenEnv),"
-                    + " mcp:COMMAND, mcp:URL, tools, agent:COMMAND or agents:PORT. docs/agents.md describes them.")
+                    + " mcp:COMMAND, mcp:URL, tools, agent:COMMAND or agents:PORT. docs/rewards.md#tools-and-environments describes them.")
             Optional<String> environment,
             @Setting(value = "10", min = 1, needs = "ENVIRONMENT", doc = "Maximum replies per episode.")
             int maxTurns,

@@ -11,7 +11,7 @@ import dev.hone.reward.judge.HttpService;
 @SettingGroup("Samplers")
 public record SamplerSettings(
         @Setting(freeOnResume = true, doc = "Addresses of vLLM, SGLang or hone serve, such as http://host:8000. They"
-                + " generate the completions for training and get the new weights. docs/cluster.md says how to start"
+                + " generate the completions for training and get the new weights. docs/gpu.md#several-devices says how to start"
                 + " them.")
         List<String> samplers,
         @Setting(freeOnResume = true, doc = "Folder through which new weights reach the samplers. They must see it"

@@ -106,7 +106,7 @@ hub_model_id: {else: {}}
 
 # -------- not in Hone --------
 
-image_max_pixels image_min_pixels: {else: "Hone resizes an image only once. Set its size with image_processor (docs/vision.md)."}
+image_max_pixels image_min_pixels: {else: "Hone resizes an image only once. Set its size with image_processor (docs/data.md#images)."}
 video_max_pixels video_fps video_maxlen: {else: "Hone reads no videos."}
 freeze_language_model: {false: {}, else: "With `train_mode: lora`, lora_target_modules selects the modules that train."}
 oft_block_size oft_target oft_rank: {else: "Hone has no OFT adapters."}

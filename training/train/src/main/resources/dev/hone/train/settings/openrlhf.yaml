@@ -135,7 +135,7 @@ vllm.enforce_eager enforce_eager vllm.enable_sleep vllm_enable_sleep deepspeed_e
 
 # -------- not in Hone --------
 
-data.image_key data.max_images_per_prompt actor.freeze_visual_encoder: {else: "Hone finds images in the column images, and freezes the vision tower by default (docs/vision.md)."}
-train.agent_func_path agent_func_path: {else: "Python functions cannot run here. Start the agent with environment: agent:COMMAND, or serve its environment by OpenEnv (docs/agents.md)."}
+data.image_key data.max_images_per_prompt actor.freeze_visual_encoder: {else: "Hone finds images in the column images, and freezes the vision tower by default (docs/data.md#images)."}
+train.agent_func_path agent_func_path: {else: "Python functions cannot run here. Start the agent with environment: agent:COMMAND, or serve its environment by OpenEnv (docs/rewards.md#tools-and-environments)."}
 train.async_enable async_train: {false: {}, true: {max_staleness: 1}}
 train.partial_rollout_enable: {false: {}, note: "All tokens of a completion come from the same weights."}

@@ -19,7 +19,7 @@ use_cpu no_cuda: {false: {}, true: {device: cpu}}
 attn_implementation use_flash_attention_2: {else: {}}
 model_revision: {main: {}, else: {model: "{model}@{}"}}
 model_code_revision: {else: {}}
-trust_remote_code: {false: {}, note: "No code from a model's folder is run; docs/models.md lists the supported families."}
+trust_remote_code: {false: {}, note: "No code from a model's folder is run; docs/families.md lists the supported families."}
 model_init_kwargs ref_model_init_kwargs: {else: "Write dtype, device and similar options as top-level keys."}
 teacher_model_init_kwargs: {else: "Write teacher_dtype and teacher_quantisation as top-level keys."}
 tokenizer_name tokenizer_name_or_path: {else: "The tokenizer is the one in the model's folder: put its files there."}
@@ -198,5 +198,5 @@ transformers_continuous_batching_config vllm_mode vllm_model_impl vllm_device vl
 
 # -------- tools whose files are sections --------
 
-reward_fn datapool env alg train_evaluation: {pairs: "Files of RL4LMs are not converted. `hone ppo` learns from the same tasks: name model, data and reward, as docs/choosing.md shows."}
+reward_fn datapool env alg train_evaluation: {pairs: "Files of RL4LMs are not converted. `hone ppo` learns from the same tasks: name model, data and reward, as docs/training.md#settings shows."}
 train method tokenizer scheduler optimizer: {pairs: "Files of trlX are not converted. `hone ppo` and `hone ilql` are its methods: write seq_length as max_length, batch_size as per_device_train_batch_size, and a rule as reward."}

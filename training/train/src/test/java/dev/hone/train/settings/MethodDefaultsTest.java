@@ -26,7 +26,7 @@ class MethodDefaultsTest {
     }
 
     static Stream<Map.Entry<String, List<String>>> rows() throws IOException {
-        return ROW.matcher(Files.readString(Clone.path("docs/choosing.md"))).results()
+        return ROW.matcher(Files.readString(Clone.path("docs/migration.md"))).results()
                 .flatMap(row -> Arrays.stream(row.group(1).replace("`", "").split(" "))
                         .map(method -> Map.entry(method, List.of(row.group(2), row.group(3)))))
                 .toList().stream();
