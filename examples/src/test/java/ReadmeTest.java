@@ -55,7 +55,8 @@ class ReadmeTest {
         List<Example> examples = examples("README.md");
         assertThat(examples).isEqualTo(examples("README.zh-CN.md")).anyMatch(each -> each.code.contains("hone score"));
         assertThat(examples.stream().filter(Example::java).map(Example::code)).as("the whole program")
-                .containsExactly(Files.readString(Clone.path("examples/Tickets.java")).replaceFirst("(?s)/\\*\\*.*?\\*/\n", ""));
+                .containsExactly(
+                        Files.readString(Clone.path("examples/Tickets.java")).replaceFirst("(?s)/\\*\\*.*?\\*/\n", ""));
     }
 
     @Test

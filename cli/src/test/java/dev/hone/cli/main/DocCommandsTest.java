@@ -126,7 +126,7 @@ class DocCommandsTest {
             return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md"),
                     docs.map(file -> Clone.root().relativize(file).toString()).filter(name -> name.endsWith(".md"))
                             .sorted())
-                    .filter(name -> !name.startsWith("docs/objectives/") && !name.equals("docs/commands.md")) // examples of hone help: see MainTest
+                    .filter(name -> !name.matches("docs/(objectives/.*|commands.md)")) // hone help: see MainTest
                     .filter(name -> Pattern.compile(System.getProperty("hone.page", "")).matcher(name).find())
                     .filter(name -> !lines(name).isEmpty())
                     .toList();

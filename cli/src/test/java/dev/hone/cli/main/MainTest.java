@@ -32,7 +32,8 @@ class MainTest {
     @Test
     @Tag("slow")
     void aRunOfTheBoardMarksItsOwnFailure(@TempDir Path folder) throws IOException {
-        ProcessBuilder run = JavaProcess.builder(Main.class.getName(), List.of("data", folder + "/missing.jsonl"), folder.resolve("log"));
+        ProcessBuilder run = JavaProcess.builder(Main.class.getName(), List.of("data", folder + "/missing.jsonl"),
+                folder.resolve("log"));
         run.environment().put("HONE_FAILURE_MARK", folder + "/.failed");
 
         assertThat(run.start().onExit().join().exitValue()).isEqualTo(2);

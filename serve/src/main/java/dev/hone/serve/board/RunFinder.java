@@ -12,8 +12,9 @@ final class RunFinder {
     private static final int DEPTH = 6;
     private static final int MOST = 20_000;
     private static final Duration REUSED = Duration.ofSeconds(1);
-    private static final Pattern PARTS = Pattern.compile("\\..*|checkpoint-\\d+|tensorboard|reference|update-lengths|(model|critic"
-            + "|cost_critic)(-adapter)?");
+    private static final Pattern PARTS = Pattern
+            .compile("\\..*|checkpoint-\\d+|tensorboard|reference|update-lengths|(model|critic"
+                    + "|cost_critic)(-adapter)?");
 
     private final Path root;
     private final Map<String, ListedRun> runs = new TreeMap<>();

@@ -26,7 +26,8 @@ class PagesTest {
     private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-]|\\.[a-z])");
     /** Settings of all commands, flags that are no settings, and flags of spark-submit, docker and the linters. */
     private static final Set<String> SETTINGS = Stream
-            .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix", "key"),
+            .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix",
+                    "key"),
                     Stream.concat(
                             Stream.concat(Main.COMMANDS.all().stream(), Stream.of(planOfPipelines()))
                                     .map(Command::settings),
@@ -41,7 +42,8 @@ class PagesTest {
     static Stream<Path> pages() {
         Path root = Project.root();
         return Stream.concat(
-                Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "KERNELS.md", "testing/README.md").map(root::resolve),
+                Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "KERNELS.md",
+                        "testing/README.md").map(root::resolve),
                 Project.files(root.resolve("docs"), ".md").stream());
     }
 
@@ -120,15 +122,19 @@ class PagesTest {
 
     @Test
     void everyRewardHasItsRow() {
-        List<String> rows = Project.read(Project.root().resolve("docs/rewards.md")).lines().filter(line -> line.startsWith("|")).toList();
-        assertThat(RewardRules.KINDS.keySet()).allMatch(name -> rows.stream().anyMatch(row -> row.contains("`" + name + "`")));
+        List<String> rows = Project.read(Project.root().resolve("docs/rewards.md")).lines()
+                .filter(line -> line.startsWith("|")).toList();
+        assertThat(RewardRules.KINDS.keySet())
+                .allMatch(name -> rows.stream().anyMatch(row -> row.contains("`" + name + "`")));
     }
 
     @Test
     void theManualIsShort() {
         Path docs = Project.root().resolve("docs");
-        List<Integer> words = pages().filter(page -> page.getParent().equals(docs) || page.equals(docs.resolveSibling("README.md"))
-                || page.endsWith("CONTRIBUTING.md")).map(Project::read).filter(text -> !text.contains("This page is generated"))
+        List<Integer> words = pages()
+                .filter(page -> page.getParent().equals(docs) || page.equals(docs.resolveSibling("README.md"))
+                        || page.endsWith("CONTRIBUTING.md"))
+                .map(Project::read).filter(text -> !text.contains("This page is generated"))
                 .map(text -> text.split("\\s+").length).toList();
         assertThat(words).allMatch(count -> count <= 4_000);
         assertThat(words.stream().mapToInt(Integer::intValue).sum()).isLessThanOrEqualTo(38_000);
@@ -138,7 +144,8 @@ class PagesTest {
     @ValueSource(strings = {"docs/guidelines.md", "docs/feedback.md#rate-with-a-team", "docs/verdict.md",
             "docs/shipping.md#ollama-and-llamacpp", "docs/gpu.md#rent-a-gpu"})
     void bothReadmesLeadToTheMainJobs(String link) {
-        assertThat(List.of("README.md", "README.zh-CN.md")).allMatch(name -> Project.read(Project.root().resolve(name)).contains("(" + link + ")"));
+        assertThat(List.of("README.md", "README.zh-CN.md"))
+                .allMatch(name -> Project.read(Project.root().resolve(name)).contains("(" + link + ")"));
     }
 
     @Test

@@ -120,7 +120,8 @@ final class PublicApi {
         Stream<Path> pages = Stream.of("docs", "examples")
                 .flatMap(folder -> Project.files(clone.resolve(folder), ".md").stream());
         return Stream.concat(pages, Stream.of("README.md", "README.zh-CN.md").map(clone::resolve))
-                .filter(page -> !page.endsWith("architecture.md") && !page.endsWith("commands.md") && !page.endsWith("reward-settings.md"));
+                .filter(page -> !page.endsWith("architecture.md") && !page.endsWith("commands.md")
+                        && !page.endsWith("reward-settings.md"));
     }
 
     private void addWords(String code) {

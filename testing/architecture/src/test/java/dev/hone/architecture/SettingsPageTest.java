@@ -47,7 +47,8 @@ class SettingsPageTest {
         StringBuilder text = new StringBuilder("""
                 # Settings of rewards
 
-                Write them as `NAME(key=value, …)`. The first setting needs no key. [Rewards](rewards.md#built-in-rewards) explains the scores.
+                Write them as `NAME(key=value, …)`. The first setting needs no key.
+                [Rewards](rewards.md#built-in-rewards) explains the scores.
 
                 This page is generated from the code.
                 """);
@@ -59,14 +60,15 @@ class SettingsPageTest {
     /** Each command, with the settings that no other page has. */
     @Test
     void thePageOfCommandsIsNotStale() throws IOException {
-        StringBuilder text = new StringBuilder("""
-                # Commands
+        StringBuilder text = new StringBuilder(
+                """
+                        # Commands
 
-                `hone help COMMAND` also prints examples. The [methods](objectives/README.md) of training have their own pages.
-                A command can share further [settings](settings.md) with them, or with a command above it.
+                        `hone help COMMAND` also prints examples. The [methods](objectives/README.md) of training have their own pages.
+                        A command can share further [settings](settings.md) with them, or with a command above it.
 
-                This page is generated from the code.
-                """);
+                        This page is generated from the code.
+                        """);
         Set<Class<? extends Record>> shown = new HashSet<>();
         Objectives.commands().forEach(method -> shown.addAll(Methods.settings(method)));
         OWN_PAGES.forEach(name -> shown.addAll(Main.COMMANDS.require(name).settings()));
@@ -74,14 +76,18 @@ class SettingsPageTest {
             Manual manual = command.manual();
             if (Objectives.find(manual.name()).isPresent()) { continue; }
             text.append("\n## " + manual.name() + "\n\n```text\n" + manual.purpose().strip() + "\n```\n");
-            if (OWN_PAGES.contains(manual.name())) { text.append("\nSee [its settings](settings-" + manual.name() + ".md).\n"); }
+            if (OWN_PAGES.contains(manual.name())) {
+                text.append("\nSee [its settings](settings-" + manual.name() + ".md).\n");
+            }
             command.settings().stream().filter(type -> shown.add(type) && !keys(type).isEmpty())
                     .forEach(type -> text.append("\n" + SettingsTable.of(type)));
         }
         text.append("\n## Stages\n\nThese exist only in a [pipeline](training.md#pipelines).\n");
         for (Stage stage : Main.COMMANDS.stages()) {
             List<String> tables = stage.settings().stream().filter(shown::add).map(SettingsTable::of).toList();
-            if (!tables.isEmpty()) { text.append("\n### The stage " + stage.name() + "\n\n" + String.join("\n", tables)); }
+            if (!tables.isEmpty()) {
+                text.append("\n### The stage " + stage.name() + "\n\n" + String.join("\n", tables));
+            }
         }
         compare("docs/commands.md", text.toString());
     }

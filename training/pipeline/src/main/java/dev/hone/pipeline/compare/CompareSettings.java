@@ -101,7 +101,8 @@ record CompareSettings(
     /** The folder with the verdict of a candidate: that of its stage, or one of {@link UpdateLengths}. */
     Optional<Path> stage(Path model) {
         return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
-                && (Objects.equals(folder.getParent(), out.getParent()) || out.resolve(UpdateLengths.FOLDER).equals(folder.getParent())));
+                && (Objects.equals(folder.getParent(), out.getParent())
+                        || out.resolve(UpdateLengths.FOLDER).equals(folder.getParent())));
     }
 
     List<String> names() {

@@ -27,7 +27,8 @@ class CompareSettingsTest {
         Function<String, List<Path>> compared = rater -> CompareStage
                 .compared(reader.bind(common, "test").with(Map.of("rater", rater)));
 
-        assertThat(compared.apply("model(path=second)")).last().isEqualTo(Path.of("run/compare/update-lengths/grpo-x0.5/model"));
+        assertThat(compared.apply("model(path=second)")).last()
+                .isEqualTo(Path.of("run/compare/update-lengths/grpo-x0.5/model"));
         assertThat(List.of("people", "regex(red)", "http://127.0.0.1:1/v1")).allSatisfy(
                 rater -> assertThat(compared.apply(rater)).hasSize(4).last()
                         .isEqualTo(Path.of("run/compare/update-lengths/grpo-x1.7/model")));

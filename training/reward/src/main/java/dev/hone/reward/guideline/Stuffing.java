@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Finds answers that list the words which the guidelines ask for, and say nothing with them. */
+/** Finds answers that only list the keywords of the guidelines. */
 final class Stuffing {
-    /** An answer needs more than one word of its own for so many keywords. */
+    /** An answer is a list if it has at least this many keywords for each of its other words. */
     private static final int KEYWORDS_PER_WORD = 3;
     private static final Pattern SENTENCE_END = Pattern.compile("[.!?]\\s|[。！？\\n]");
 
