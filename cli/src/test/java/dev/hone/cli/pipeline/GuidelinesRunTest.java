@@ -121,9 +121,13 @@ class GuidelinesRunTest {
     }
 
     @Test
-    void aModelWithoutUsableSamplesEndsEarlyWithARemedy() {
+    void aModelWithoutUsableSamplesEndsEarlyWithARemedy() throws IOException {
         assertThat(hone(rlhf("--attempts 1")).refusal()).contains("SFT needs at least 8 replies", "--teacher");
         assertThat(folder.resolve("run/sft/model")).doesNotExist();
+
+        Files.write(folder.resolve("examples.jsonl"),
+                IntStream.range(100, 160).mapToObj("{\"prompt\": \"Say %d:\", \"completion\": \"red.\"}"::formatted).toList());
+        assertThat(output(hone(rlhf("--attempts 1 --demonstrations @examples.jsonl --overwrite")))).contains("verdict: better");
     }
 
     @Test

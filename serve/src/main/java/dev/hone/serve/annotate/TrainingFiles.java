@@ -68,7 +68,7 @@ final class TrainingFiles {
         return counts;
     }
 
-    /** Adds a record to its groups, and returns their keys. Labels of equal answers to one prompt count together, as do the turns of a tree. */
+    /** Adds a record to its groups, and returns their keys. A group is a tree, or the labels for one prompt. */
     private List<?> join(Item item) {
         List<?> keys = task == Task.TREE
                 ? annotations.done(item.id()).stream().map(each -> Trees.tree(item, each)).toList()

@@ -7,8 +7,12 @@ import dev.hone.text.encode.LongSamples;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.choice.RlhfChoice;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -32,7 +36,8 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
 
     /** Why an encoder with this tokenizer does not suit these data; empty if it does. */
     Optional<String> objection(Tokenizer tokenizer) {
-        ToIntFunction<Passage> tokens = text -> tokenizer.encode(text.text()).length;
+        Function<Passage, int[]> encoded = encoder(tokenizer);
+        ToIntFunction<Passage> tokens = text -> encoded.apply(text).length;
         int window = RlhfChoice.ENCODER_TOKENS.count();
         double answer = answered.isEmpty()
                 ? RlhfChoice.ANSWER_TOKENS.count()
@@ -47,17 +52,26 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
         List<Passage> written = answered.isEmpty() ? questions() : answers();
         double pieces = written.stream().mapToInt(tokens).sum()
                 / (double) written.stream().mapToInt(text -> text.text().length()).sum();
-        return blindness(tokenizer).or(() -> Optional
+        return blindness(encoded).or(() -> Optional
                 .of("the encoder's vocabulary lacks many words of these texts, as for code or other languages")
                 .filter(_ -> pieces > RlhfChoice.ENCODER_PIECES.number()));
     }
 
     /** Names the pairs whose answers get the same tokens, unless they are rare. */
-    Optional<String> blindness(Tokenizer tokenizer) {
+    Optional<String> blindness(Tokenizer tokenizer) { return blindness(encoder(tokenizer)); }
+
+    /** Encodes each measured text once. */
+    private Function<Passage, int[]> encoder(Tokenizer tokenizer) {
+        Map<Passage, int[]> known = new HashMap<>();
+        Stream.concat(questions().stream(), answers().stream()).forEach(each -> known.computeIfAbsent(each, _ -> tokenizer.encode(each.text())));
+        return text -> Objects.requireNonNullElseGet(known.get(text), () -> tokenizer.encode(text.text()));
+    }
+
+    private Optional<String> blindness(Function<Passage, int[]> encoded) {
         List<Sample> pairs = RowList.spaced(answered, MEASURED).stream()
                 .filter(row -> row.answers().stream().map(Passage::text).distinct().count() > 1).toList();
         long equal = pairs.stream().filter(row -> row.answers().stream()
-                .map(each -> Arrays.toString(tokenizer.encode(each.text()))).distinct().count() == 1).count();
+                .map(each -> Arrays.toString(encoded.apply(each))).distinct().count() == 1).count();
         return Optional
                 .of("the tokenizer of the encoder cannot tell the answers apart in " + equal + " of " + pairs.size()
                         + " pairs")
