@@ -126,8 +126,10 @@ class GuidelinesRunTest {
         assertThat(folder.resolve("run/sft/model")).doesNotExist();
 
         Files.write(folder.resolve("examples.jsonl"),
-                IntStream.range(100, 160).mapToObj("{\"prompt\": \"Say %d:\", \"completion\": \"red.\"}"::formatted).toList());
-        assertThat(output(hone(rlhf("--attempts 1 --demonstrations @examples.jsonl --overwrite")))).contains("verdict: better");
+                IntStream.range(100, 160).mapToObj("{\"prompt\": \"Say %d:\", \"completion\": \"red.\"}"::formatted)
+                        .toList());
+        assertThat(output(hone(rlhf("--attempts 1 --demonstrations @examples.jsonl --overwrite"))))
+                .contains("verdict: better");
     }
 
     @Test

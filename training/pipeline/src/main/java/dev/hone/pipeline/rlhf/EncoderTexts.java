@@ -63,7 +63,8 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
     /** Encodes each measured text once. */
     private Function<Passage, int[]> encoder(Tokenizer tokenizer) {
         Map<Passage, int[]> known = new HashMap<>();
-        Stream.concat(questions().stream(), answers().stream()).forEach(each -> known.computeIfAbsent(each, _ -> tokenizer.encode(each.text())));
+        Stream.concat(questions().stream(), answers().stream())
+                .forEach(each -> known.computeIfAbsent(each, _ -> tokenizer.encode(each.text())));
         return text -> Objects.requireNonNullElseGet(known.get(text), () -> tokenizer.encode(text.text()));
     }
 

@@ -1,16 +1,16 @@
 package dev.hone.pipeline.teach;
 
 import dev.hone.reward.metric.Scripts;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.Map;
 import java.text.BreakIterator;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -40,9 +40,7 @@ final class Draft {
         this.shared = shared;
     }
 
-    private static Set<String> words(String text) {
-        return Set.copyOf(Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " ")));
-    }
+    private static Set<String> words(String text) { return Set.copyOf(Scripts.plainWords(text)); }
 
     /** The places after the sentences of a text. */
     private static List<Integer> ends(String text) {

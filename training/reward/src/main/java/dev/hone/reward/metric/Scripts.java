@@ -33,6 +33,11 @@ public final class Scripts {
                 : NGrams.words(text);
     }
 
+    /** The {@link #words} in lower case, without punctuation. */
+    public static List<String> plainWords(String text) {
+        return words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "));
+    }
+
     /**
      * Creates a metric that compares words. If the references have a script without spaces, it gets {@link #spaced} texts,
      * and its signature says so.
