@@ -38,7 +38,7 @@ stages:
     warmup_ratio: 0.05
     rehearsal_rows: 1
   - command: reward
-    model: cross-encoder/ms-marco-MiniLM-L6-v2 # an encoder of 23M parameters
+    model: cross-encoder/ms-marco-MiniLM-L6-v2 # 23M parameters; its training data are for research only
     chat_template: ""             # it reads the facts and the description as a pair of texts
     data: restaurants-data/pairs.jsonl
     eval_data: restaurants-data/pairs-held-out.jsonl

@@ -49,10 +49,18 @@ public final class StoredJob {
     /** The record in today's format; empty if {@code hone rlhf} has not written to the folder. */
     public static <T> Optional<T> read(Path out, Call call, Class<T> type) {
         StateFile file = new StateFile(out.resolve(FILE), FORMAT, REMEDY);
-        return file.read(type, _ -> {}).or(() -> Optional.of(flags(out.resolve(PIPELINE)))
+        return file.read(type, StoredJob::nameEncoder).or(() -> Optional.of(flags(out.resolve(PIPELINE)))
                 .filter(flags -> flags.containsKey("model"))
                 .map(flags -> new StateFile(out.resolve(PIPELINE), FORMAT, REMEDY).value(convert(out, flags, call),
                         type)));
+    }
+
+    /** Records without the name of their encoder have the same one. */
+    private static void nameEncoder(ObjectNode job) {
+        if (job.path("chosen") instanceof ObjectNode chosen && chosen.path("encoder").asBoolean(false)
+                && !chosen.hasNonNull("encoderName") && !job.path("settings").has("reward_base")) {
+            chosen.put("encoderName", ENCODER);
+        }
     }
 
     /** The part {@code chosen} of the record alone. */
@@ -107,6 +115,7 @@ public final class StoredJob {
         job.set("rows", rows(out.resolve("data"), inputs, stages));
         job.set("chosen", completed(part(out, CHOSEN, "stages").orElseGet(job::objectNode)).put("encoder",
                 stages.stream().anyMatch(stage -> stage.texts("model").contains(ENCODER))));
+        nameEncoder(job);
         ObjectNode rounds = job.putObject("rounds").put("earlierRatings", 0);
         ArrayNode imitated = rounds.putArray("imitated");
         for (Section stage : stages) {

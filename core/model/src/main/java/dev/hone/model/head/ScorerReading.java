@@ -166,7 +166,10 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         }
         if (template) { return new ScorerReading(labels > 1 ? bare : usual); } // TRL ends the texts of reward models
         if (Families.isEncoder(config)) {
-            return labels == 1 || ScoreConfig.names(config, labels).stream().anyMatch("entailment"::equalsIgnoreCase)
+            if (ScoreConfig.names(config, labels).stream().anyMatch("entailment"::equalsIgnoreCase)) {
+                return new ScorerReading(usual.with(FORMAT, Format.PAIR));
+            }
+            return labels == 1
                     ? guessed(usual.with(FORMAT, Format.PAIR), folder, FORMAT, "prompt and answer as a pair", "text")
                     : guessed(usual, folder, FORMAT, "prompt and answer as one text", "pair");
         }

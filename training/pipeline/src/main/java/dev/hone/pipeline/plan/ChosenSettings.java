@@ -18,10 +18,11 @@ import dev.hone.train.settings.TrainingSettings;
  *
  * @param stages the chosen values by stage and key
  * @param encoder whether the reward model starts from an encoder
+ * @param encoderName the encoder, if Hone has chosen it
  * @param quantised whether all stages train with QLoRA, because LoRA would not fit
  * @param baseReplaced true if the reward model starts from the language model, although there is an encoder for it
  */
-public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, boolean quantised,
+public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, Optional<String> encoderName, boolean quantised,
         Optional<Boolean> baseReplaced) {
     public ChosenSettings { stages = new TreeMap<>(stages); }
 
@@ -33,17 +34,22 @@ public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean en
     public ChosenSettings with(String stage, Map<String, Object> values) {
         Map<String, Map<String, Object>> all = new HashMap<>(stages);
         all.put(stage, values);
-        return new ChosenSettings(all, encoder, quantised, baseReplaced);
+        return new ChosenSettings(all, encoder, encoderName, quantised, baseReplaced);
     }
 
     /** The choice of the reward model's start, before all others. */
     public static ChosenSettings ofBase(boolean encoder, boolean replaced) {
-        return new ChosenSettings(Map.of(), encoder, false, Optional.of(true).filter(_ -> replaced));
+        return new ChosenSettings(Map.of(), encoder, Optional.empty(), false, Optional.of(true).filter(_ -> replaced));
+    }
+
+    /** The same for Hone's own encoder. */
+    public static ChosenSettings ofEncoder(String name) {
+        return new ChosenSettings(Map.of(), true, Optional.of(name), false, Optional.empty());
     }
 
     /** Other choices for the same start of the reward model. */
     public ChosenSettings with(Map<String, Map<String, Object>> others, boolean withQlora) {
-        return new ChosenSettings(others, encoder, withQlora, baseReplaced);
+        return new ChosenSettings(others, encoder, encoderName, withQlora, baseReplaced);
     }
 
     /** A stage's settings with their origins. A chosen value that the user has edited keeps its place in the file. */

@@ -1,7 +1,6 @@
 package dev.hone.pipeline.plan;
 
 import module java.base;
-
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -19,6 +18,7 @@ import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.reward.judge.ModelReward;
 import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
@@ -145,11 +145,19 @@ public final class PipelinePlan {
     /**
      * The settings of a stage for checks before its inputs exist. The model of each earlier stage is replaced by the
      * model that it starts from, which has the same shape and tokenizer. A chat template that such a stage saves with
-     * its model is set explicitly.
+     * its model is set explicitly. If a scorer starts from a classifier, one of its labels stands for the new head.
      */
     public Config provisional(PipelineStage stage) {
-        return withSavedTemplate(stage, stage.config().map(record -> ConfigReader.renamed(record,
-                (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given))));
+        Config config = stage.config().map(record -> ConfigReader.renamed(record,
+                (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given)));
+        for (String use : List.of("reward", "cost")) {
+            List<String> labels = maker(text(stage.config(), use + "_model")).map(each -> Path.of(origin(each.model().toString())))
+                    .filter(base -> Files.isRegularFile(base.resolve("config.json"))).map(ModelReward::labels).orElse(List.of());
+            if (labels.size() > 1 && stage.kind().reader().knows(use + "_label")) {
+                config = config.with(Map.of(use + "_label", labels.getFirst()));
+            }
+        }
+        return withSavedTemplate(stage, config);
     }
 
     /** @param config the stage's settings, in which other models replace the results of earlier stages */

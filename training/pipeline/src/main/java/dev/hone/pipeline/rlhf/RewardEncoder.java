@@ -23,8 +23,8 @@ import dev.hone.train.verdict.ReplyWriter;
  */
 record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
     static final String NAME = RlhfChoice.ENCODER_NAME;
-    private static final String DOWNLOAD = "92 MB";
-    private static final String LICENCE = "Apache 2.0, but its training data are for research only";
+    private static final String DOWNLOAD = "293 MB";
+    private static final String LICENCE = "Apache 2.0";
     /** The user has chosen these values for the language model, and they can break an encoder. */
     private static final Set<String> OF_LANGUAGE_MODEL = Set.of("train_mode", "quantisation", "adapter",
             "num_layers_unfrozen", "lisa_activated_layers",

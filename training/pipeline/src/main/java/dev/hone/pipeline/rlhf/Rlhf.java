@@ -222,9 +222,10 @@ public final class Rlhf {
         RewardEncoder choice = new RewardEncoder(local, data, overrides);
         boolean replaced = job.chosen().baseReplaced().isPresent() || choice.isBlind(receiver);
         Optional<Path> chosen = replaced ? Optional.empty() : choice.folder(site.files(), receiver);
-        boolean encoder = chosen.isPresent()
-                || !replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent();
-        return new RlhfDraft.Writer(job.with(ChosenSettings.ofBase(encoder, replaced), job.rounds()),
+        ChosenSettings base = chosen.isPresent()
+                ? ChosenSettings.ofEncoder(RewardEncoder.NAME)
+                : ChosenSettings.ofBase(!replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent(), replaced);
+        return new RlhfDraft.Writer(job.with(base, job.rounds()),
                 chosen.map(folder -> Config.with(local, Map.of("reward_base", folder))).orElse(local), data.rows(),
                 overrides, kinds);
     }

@@ -128,7 +128,7 @@ record RlhfStages(RlhfJob job, Overrides overrides, Optional<Planning> planning)
 
     private Model rewardBase() {
         return named().rewardBase().filter(_ -> job.chosen().baseReplaced().isEmpty()).map(Path::toString)
-                .or(() -> Optional.of(RlhfChoice.ENCODER_NAME).filter(_ -> job.chosen().encoder()))
+                .or(job.chosen()::encoderName)
                 .map(name -> new Model(name, local().rewardBase().orElse(Path.of(name))))
                 .orElseGet(() -> start(named().imitates() ? 1 : 0));
     }

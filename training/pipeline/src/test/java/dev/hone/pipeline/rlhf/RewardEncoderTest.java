@@ -43,7 +43,7 @@ class RewardEncoderTest {
                         encoder.resolve("vocab.txt"), Stream
                                 .of(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), letters,
                                         Stream.of(
-                                                (PROMPT + " " + ANSWER + " Where can I eat near It not").split("\\W+")))
+                                                (PROMPT + " " + ANSWER + " Where can I find restaurants near It not the thai").split("\\W+")))
                                 .flatMap(each -> each).distinct()
                                 .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
         Results.replace(encoder.resolve("tokenizer_config.json"),
@@ -90,8 +90,8 @@ class RewardEncoderTest {
 
     @Test
     void shortEnglishRequestsGetTheEncoderBeforeAnyRating() throws IOException {
-        assertThat(chosen(SMALL, "Where can I eat near the harbour?", "")).contains(folder.resolve("encoder"));
-        assertThat(chosen(SMALL, "Where can I eat near the harbour? ".repeat(30), "")).isEmpty();
+        assertThat(chosen(SMALL, "Where can I find restaurants near the harbour?", "")).contains(folder.resolve("encoder"));
+        assertThat(chosen(SMALL, "Where can I find restaurants near the harbour? ".repeat(30), "")).isEmpty();
     }
 
     @ParameterizedTest
@@ -113,6 +113,14 @@ class RewardEncoderTest {
         assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
         assertThat(notes.getLast())
                 .contains("tokenizer of the encoder cannot tell the answers apart in 60 of 60 pairs");
+    }
+
+    @Test
+    void pairsThatAlsoDifferInTheirLinesNeedATokenizerThatSeesThem() throws IOException {
+        rejected = answer -> answer + "\nIt is not.";
+
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
+        assertThat(notes.getLast()).contains("cannot see line breaks, in which 60 of 60 pairs differ");
     }
 
     @Test

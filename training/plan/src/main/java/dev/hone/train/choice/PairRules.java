@@ -32,6 +32,10 @@ final class PairRules {
                 }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
+            if (run.stage.isPresent() && run.model.encoder() && run.model.gpus() == 0 && run.isFull()
+                    && run.model.layers() >= LEAST_LAYERS && !run.gives("lisa_activated_layers|layerwise_lr_decay")) {
+                run.chosen.putAll(RlhfChoice.settings(RlhfChoice.ENCODER_LAYERS));
+            }
             return;
         }
         run.schedule(batch, epochs, FACTOR);

@@ -7,6 +7,7 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.AdapterConfig;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.reward.judge.ModelReward;
 import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ScoreSettings;
@@ -19,13 +20,15 @@ public final class SavedStandIn {
 
     /**
      * @param job has local folders, which can be stand-ins too
-     * @param scratch receives the configuration of an adapter, without tensors
-     * @return {@code scratch} if the run saves an adapter, and otherwise a whole model of the same shape
+     * @param scratch receives the configuration of an adapter or of a new head, without tensors
+     * @return {@code scratch} if the run saves one of these, and otherwise a whole model of the same shape
      */
     public static Path of(JobSettings job, Path scratch) {
         Path base = AdapterFolder.weights(job.model().model());
-        if (!job.adapter().trainMode().adapts() || job.adapter().mergeAdapter()) { return base; }
         boolean scores = job.find(ScoreSettings.class).isPresent();
+        if (!job.adapter().trainMode().adapts() || job.adapter().mergeAdapter()) {
+            return scores && ModelReward.labels(base).size() > 1 ? withNewHead(base, scratch) : base;
+        }
         ObjectNode config = job.formerAdapter().map(former -> AdapterConfig.read(former).json())
                 .orElseGet(() -> config(job.adapter()));
         HubFolder.create(scratch);
@@ -34,6 +37,14 @@ public final class SavedStandIn {
         if (!job.text().equals(AdapterFolder.text(base))) { HubFolder.copyCompanions(job.text(), scratch); }
         if (scores) { HubFolder.write(scratch.resolve("config.json"), ScoreConfig.withOneScore(HubConfig.read(base))); }
         TrainingRecord.of(job.adapterRecord(), Optional.empty()).write(scratch);
+        return scratch;
+    }
+
+    /** The labels of a classifier do not survive the training. */
+    private static Path withNewHead(Path classifier, Path scratch) {
+        HubFolder.create(scratch);
+        HubFolder.copyCompanions(classifier, scratch);
+        HubFolder.write(scratch.resolve("config.json"), ScoreConfig.withOneScore(HubConfig.read(classifier)));
         return scratch;
     }
 
