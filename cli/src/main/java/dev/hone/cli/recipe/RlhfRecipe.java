@@ -17,12 +17,15 @@ import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
-/** Runs {@code hone rlhf} with its defaults on people's ratings or on guidelines, and tests the models on new prompts. */
+/** Runs {@code hone rlhf} on people's ratings or on guidelines, and tests the models on new prompts. */
 record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Call call, Terminal terminal) {
     private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
     private static final int ANSWER_TOKENS = 80;
     /** The user's flags that also apply to the test. */
     private static final List<String> OF_TEST = List.of("device", "dtype", "threads");
+    /** About half of the default work, so that the recipe of guidelines ends within a quarter of an hour on two slow cores. */
+    private static final Map<String, Object> BRIEF = Results.row("taught_prompts", 48, "ratings", 320, "comparisons", 40,
+            "eval_strategy", "no");
 
     /** @param flags of {@code hone rlhf} */
     int run(List<String> flags) {
@@ -42,6 +45,9 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
                 : Results.row("model", MODEL, "chat_template", "none", "preferences",
                         data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"),
                         "out", out);
+        if (recipe.equals(RecipeFile.GUIDELINES) && Stream.of("skip", "teacher", "rater").noneMatch(given.keys()::contains)) {
+            task.putAll(BRIEF);
+        }
         if (settings.writeOnly()) { task.put("write_only", true); }
         if (given.keys().contains("skip")) { task.remove("demonstrations"); }
         task.keySet().removeAll(given.keys());
