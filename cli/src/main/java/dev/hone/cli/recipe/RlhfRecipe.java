@@ -24,7 +24,8 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
     /** The user's flags that also apply to the test. */
     private static final List<String> OF_TEST = List.of("device", "dtype", "threads");
     /** About half of the default work, so that the recipe of guidelines ends within a quarter of an hour on two slow cores. */
-    private static final Map<String, Object> BRIEF = Results.row("taught_prompts", 48, "ratings", 320, "comparisons", 40,
+    private static final Map<String, Object> BRIEF = Results.row("taught_prompts", 48, "ratings", 320, "comparisons",
+            40,
             "eval_strategy", "no");
 
     /** @param flags of {@code hone rlhf} */
@@ -45,7 +46,8 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
                 : Results.row("model", MODEL, "chat_template", "none", "preferences",
                         data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"),
                         "out", out);
-        if (recipe.equals(RecipeFile.GUIDELINES) && Stream.of("skip", "teacher", "rater").noneMatch(given.keys()::contains)) {
+        if (recipe.equals(RecipeFile.GUIDELINES)
+                && Stream.of("skip", "teacher", "rater").noneMatch(given.keys()::contains)) {
             task.putAll(BRIEF);
         }
         if (settings.writeOnly()) { task.put("write_only", true); }

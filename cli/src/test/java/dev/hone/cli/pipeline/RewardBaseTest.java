@@ -34,7 +34,8 @@ class RewardBaseTest {
         Path saved = folder.resolve("classifier");
         ObjectNode config = HubConfig.read(source).json().without("label2id");
         config.putObject("id2label").put("0", "contradiction").put("1", "entailment").put("2", "neutral");
-        try (RewardModel model = RewardModel.random(HubConfig.of(config, "the test"), HeadOptions.reward(1).withLabels(3),
+        try (RewardModel model = RewardModel.random(HubConfig.of(config, "the test"),
+                HeadOptions.reward(1).withLabels(3),
                 DType.FLOAT32, Device.CPU)) {
             ModelFolder.save(model, saved, ModelFolder.Format.of(DType.FLOAT32));
         }
@@ -45,9 +46,11 @@ class RewardBaseTest {
 
     @Test
     void aStoredJobWithoutTheNameOfItsEncoderKeepsThatEncoder() throws IOException {
-        Files.writeString(folder.resolve(StoredJob.FILE), "{\"format\": 1, \"settings\": {}, \"chosen\": {\"encoder\": true}}");
+        Files.writeString(folder.resolve(StoredJob.FILE),
+                "{\"format\": 1, \"settings\": {}, \"chosen\": {\"encoder\": true}}");
 
-        assertThat(StoredJob.read(folder, StoredJob.Call.NONE, JsonNode.class).orElseThrow().at("/chosen/encoderName").asString())
+        assertThat(StoredJob.read(folder, StoredJob.Call.NONE, JsonNode.class).orElseThrow().at("/chosen/encoderName")
+                .asString())
                 .isEqualTo("cross-encoder/ms-marco-MiniLM-L6-v2");
     }
 

@@ -38,12 +38,16 @@ class ComputedRlhfTest {
     @Test
     void theRewardModelStartsFromADeberta(@TempDir Path folder) throws IOException {
         Path pairs = Files.write(folder.resolve("pairs.jsonl"), IntStream.range(0, 60)
-                .mapToObj("{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" it is a cat.\"}"::formatted).toList());
+                .mapToObj(
+                        "{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" it is a cat.\"}"::formatted)
+                .toList());
         Path out = folder.resolve("run");
-        NullDevice.Ran ran = NullDevice.run(NullDevice.words("rlhf --model %s --preferences %s --reward_base %s --out %s"
-                + " --device cuda --verbose true --max_steps 2 --logging_steps 1 --chat_template none"
-                + " --max_completion_length 4 --per_device_train_batch_size 8 --comparisons 12 --gate_accuracy 1e-9"
-                + " --fail_if_length_suffices false", NullDevice.MODEL, pairs, Golden.path("scorers", "deberta-v2_pair"), out), "");
+        NullDevice.Ran ran = NullDevice.run(NullDevice.words(
+                "rlhf --model %s --preferences %s --reward_base %s --out %s"
+                        + " --device cuda --verbose true --max_steps 2 --logging_steps 1 --chat_template none"
+                        + " --max_completion_length 4 --per_device_train_batch_size 8 --comparisons 12 --gate_accuracy 1e-9"
+                        + " --fail_if_length_suffices false",
+                NullDevice.MODEL, pairs, Golden.path("scorers", "deberta-v2_pair"), out), "");
         assertThat(ran.code()).as(ran.text()).isZero();
         assertThat(ran.text()).contains("of GPU memory");
         assertThat(out.resolve("reward/model/config.json")).content().contains("deberta-v2");

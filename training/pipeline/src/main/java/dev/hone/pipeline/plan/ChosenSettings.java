@@ -22,7 +22,8 @@ import dev.hone.train.settings.TrainingSettings;
  * @param quantised whether all stages train with QLoRA, because LoRA would not fit
  * @param baseReplaced true if the reward model starts from the language model, although there is an encoder for it
  */
-public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, Optional<String> encoderName, boolean quantised,
+public record ChosenSettings(Map<String, Map<String, Object>> stages, boolean encoder, Optional<String> encoderName,
+        boolean quantised,
         Optional<Boolean> baseReplaced) {
     public ChosenSettings { stages = new TreeMap<>(stages); }
 

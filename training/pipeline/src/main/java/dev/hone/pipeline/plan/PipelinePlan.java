@@ -151,8 +151,10 @@ public final class PipelinePlan {
         Config config = stage.config().map(record -> ConfigReader.renamed(record,
                 (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given)));
         for (String use : List.of("reward", "cost")) {
-            List<String> labels = maker(text(stage.config(), use + "_model")).map(each -> Path.of(origin(each.model().toString())))
-                    .filter(base -> Files.isRegularFile(base.resolve("config.json"))).map(ModelReward::labels).orElse(List.of());
+            List<String> labels = maker(text(stage.config(), use + "_model"))
+                    .map(each -> Path.of(origin(each.model().toString())))
+                    .filter(base -> Files.isRegularFile(base.resolve("config.json"))).map(ModelReward::labels)
+                    .orElse(List.of());
             if (labels.size() > 1 && stage.kind().reader().knows(use + "_label")) {
                 config = config.with(Map.of(use + "_label", labels.getFirst()));
             }

@@ -62,8 +62,12 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
         if (!Arrays.equals(tokenizer.encode("a\nb"), tokenizer.encode("a b"))) { return Optional.empty(); }
         List<Sample> rows = RowList.spaced(answered, MEASURED);
         long different = rows.stream()
-                .filter(row -> row.answers().stream().map(each -> each.text().strip().lines().count()).distinct().count() > 1).count();
-        return Optional.of("the encoder cannot see line breaks, in which " + different + " of " + rows.size() + " pairs differ")
+                .filter(row -> row.answers().stream().map(each -> each.text().strip().lines().count()).distinct()
+                        .count() > 1)
+                .count();
+        return Optional
+                .of("the encoder cannot see line breaks, in which " + different + " of " + rows.size()
+                        + " pairs differ")
                 .filter(_ -> different > (1 - NEARLY_ALL) * rows.size());
     }
 

@@ -224,7 +224,8 @@ public final class Rlhf {
         Optional<Path> chosen = replaced ? Optional.empty() : choice.folder(site.files(), receiver);
         ChosenSettings base = chosen.isPresent()
                 ? ChosenSettings.ofEncoder(RewardEncoder.NAME)
-                : ChosenSettings.ofBase(!replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent(), replaced);
+                : ChosenSettings.ofBase(!replaced && local.rewardBase().filter(TaskReader::isEncoder).isPresent(),
+                        replaced);
         return new RlhfDraft.Writer(job.with(base, job.rounds()),
                 chosen.map(folder -> Config.with(local, Map.of("reward_base", folder))).orElse(local), data.rows(),
                 overrides, kinds);

@@ -43,7 +43,9 @@ class RewardEncoderTest {
                         encoder.resolve("vocab.txt"), Stream
                                 .of(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), letters,
                                         Stream.of(
-                                                (PROMPT + " " + ANSWER + " Where can I find restaurants near It not the thai").split("\\W+")))
+                                                (PROMPT + " " + ANSWER
+                                                        + " Where can I find restaurants near It not the thai")
+                                                        .split("\\W+")))
                                 .flatMap(each -> each).distinct()
                                 .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
         Results.replace(encoder.resolve("tokenizer_config.json"),
@@ -90,7 +92,8 @@ class RewardEncoderTest {
 
     @Test
     void shortEnglishRequestsGetTheEncoderBeforeAnyRating() throws IOException {
-        assertThat(chosen(SMALL, "Where can I find restaurants near the harbour?", "")).contains(folder.resolve("encoder"));
+        assertThat(chosen(SMALL, "Where can I find restaurants near the harbour?", ""))
+                .contains(folder.resolve("encoder"));
         assertThat(chosen(SMALL, "Where can I find restaurants near the harbour? ".repeat(30), "")).isEmpty();
     }
 
