@@ -72,9 +72,10 @@ class Task:
     count: int = PROMPTS
     sources: list[str] = field(default_factory=list)
     model: str = ""
+    seed: int | None = None
 
     def __post_init__(self) -> None:
-        self.folder: Path = self.bench.work / self.name
+        self.folder: Path = self.bench.work / (self.name if self.seed is None else f"{self.name}-{self.seed}")
         self.job = Job(self.name, self.model or (CHAT if self.name == "commongen" else BASE), "rlhf", {})
         self.template = [] if self.name == "commongen" else flags(chat_template="none")
         self.prompts = self.folder / f"{self.split}-{self.count}.jsonl"
@@ -90,7 +91,8 @@ class Task:
     def train(self, out: Path, settings: list[str], last: str) -> None:
         """Runs the pipeline of hone rlhf up to a stage. Finished stages stay."""
         if not (out / "written").exists():
-            self.bench.call(*self.command(), *flags(out=out, write_only=True, overwrite=True), *settings)
+            seed = [] if self.seed is None else flags(seed=self.seed)
+            self.bench.call(*self.command(), *flags(out=out, write_only=True, overwrite=True), *seed, *settings)
             (out / "written").touch()
         stages = re.findall(r"^- command: (\S+)(?:\n  name: (\S+))?", (out / "pipeline.yaml").read_text("utf-8"), re.M)
         names = [name or command for command, name in stages]
@@ -188,7 +190,7 @@ class Task:
         before = self.answers(self.folder / "base/sft/model", GREEDY)
         after = self.picks(out / "reward/model") if picks else self.answers(out / "model", GREEDY)
         old, new = self.marks(before), self.marks(after)
-        cells = [self.name, f"{len(new)} {self.split}", "picks" if picks else "result", shlex.join(settings)]
+        cells = [self.folder.name, f"{len(new)} {self.split}", "picks" if picks else "result", shlex.join(settings)]
         cells += [f"{statistics.mean(old):.1%}", f"{statistics.mean(new):.1%}", difference(new, old)]
         cells += [f"{self.fluency(read_rows(before)):.1%}", f"{self.fluency(read_rows(after)):.1%}"]
         print(f"| {' | '.join(cells)} |", flush=True)
@@ -210,7 +212,7 @@ def main() -> None:
     parser.add_argument("work", type=Path)
     parser.add_argument("--tasks", nargs="+", choices=TASKS, default=TASKS[:2])
     parser.add_argument("--flags", type=shlex.split, default=[], help="'--key value ...' of hone rlhf, not for SFT")
-    parser.add_argument("--seeds", nargs="+", type=int, default=[], help="of the stages reward and grpo")
+    parser.add_argument("--seeds", nargs="+", type=int, default=[], help="of all stages, also of SFT's order")
     parser.add_argument("--picks", action="store_true", help="test the reward model instead of the policy")
     parser.add_argument("--split", choices=("validation", "test"), default="validation")
     parser.add_argument("--prompts", type=int, default=PROMPTS, help="the most prompts")
@@ -223,10 +225,10 @@ def main() -> None:
     sources = flags(sources=options.sources) if options.sources else []
     print_header()
     for name in options.tasks:
-        task = Task(name, bench, options.split, options.prompts, sources, options.model)
-        task.prepare()
-        for seed in [flags(**{"reward.seed": each, "grpo.seed": each}) for each in options.seeds] or [[]]:
-            task.trial(options.flags + seed, options.picks)
+        for seed in options.seeds or [None]:
+            task = Task(name, bench, options.split, options.prompts, sources, options.model, seed)
+            task.prepare()
+            task.trial(options.flags, options.picks)
 
 
 if __name__ == "__main__":
