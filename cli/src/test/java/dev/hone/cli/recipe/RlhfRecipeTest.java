@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the RLHF commands of the READMEs on a tiny model. */
+/** Runs the RLHF commands of the READMEs and the manual on a tiny model. */
 @Tag("slow")
 class RlhfRecipeTest {
     private static final String SHORT = "--dtype fp32 --max_steps 2 --verdict false --max_completion_length 4"
@@ -22,25 +22,25 @@ class RlhfRecipeTest {
     @TempDir
     Path folder;
 
-    /** The first match in the README. The Chinese README must have it too. */
-    private static String shown(String regex) throws IOException {
-        String text = Pattern.compile(regex).matcher(Files.readString(Clone.path("README.md"))).results().findFirst()
-                .orElseThrow().group();
-        assertThat(Files.readString(Clone.path("README.zh-CN.md"))).contains(text);
-        return text;
+    /** The first match in a page. */
+    private static String shown(String page, String regex) throws IOException {
+        return Pattern.compile(regex).matcher(Files.readString(Clone.path(page))).results().findFirst().orElseThrow()
+                .group();
     }
 
     private Cli run(String command) {
         return Cli.run(Stream.of(command.split(" ", -1)).skip(1).map(word -> switch (word) {
-            case "MODEL" -> Cli.MODEL.toString();
-            case "FILE" -> folder.resolve("rows.jsonl").toString();
+            case "MODEL", "HuggingFaceTB/SmolLM2-135M-Instruct" -> Cli.MODEL.toString();
+            case "FILE", "pairs.jsonl", "prompts.jsonl" -> folder.resolve("rows.jsonl").toString();
             case "DIR" -> folder.toString();
             default -> word.startsWith("runs/") ? folder.resolve(word).toString() : word;
         }).toArray(String[]::new));
     }
 
     private Cli recipe(String flags) throws IOException {
-        return run(shown("hone recipe( [\\w-]+)+") + " --model MODEL --sources DIR --out runs/rlhf " + flags);
+        String command = shown("README.md", "hone recipe( [\\w-]+)+");
+        assertThat(Clone.path("README.zh-CN.md")).content().contains(command);
+        return run(command + " --model MODEL --sources DIR --out runs/rlhf " + flags);
     }
 
     private void writeRows(String row) throws IOException {
@@ -50,8 +50,8 @@ class RlhfRecipeTest {
 
     @Test
     void rowsLikeTheShownOneGiveAModel() throws IOException {
-        writeRows(shown("\\{\"prompt.*"));
-        Cli run = run(shown("hone rlhf [^`]*--preferences[^`]*") + " --chat_template none " + SHORT);
+        writeRows(shown("docs/rlhf.md", "\\{\"prompt.*"));
+        Cli run = run(shown("docs/rlhf.md", "hone rlhf .*--preferences.*") + " --chat_template none " + SHORT);
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(folder.resolve("runs/rlhf/model/model.safetensors")).isNotEmptyFile();
     }
@@ -59,7 +59,7 @@ class RlhfRecipeTest {
     @Test
     void withoutRatingsTheCommandAsksPeople() throws IOException {
         writeRows("{\"prompt\": \"Where is my parcel?\"}");
-        Cli run = run(shown("hone rlhf [^`]*--rater[^`]*")
+        Cli run = run(shown("docs/rlhf.md", "hone rlhf .*--rater.*")
                 + " --chat_template none --keep_truncated true --ratings 120 " + SHORT);
         assertThat(run.code()).as(run.err()).isEqualTo(PipelineOutput.WAITING); // it has no terminal
         assertThat(RatingFolder.waiting(folder.resolve("runs/rated")).orElseThrow().asked()).isNotEmpty();
@@ -69,7 +69,7 @@ class RlhfRecipeTest {
     void theRecipeOfGuidelinesNeedsNoServiceAndTestsOtherWordings() throws IOException {
         // The tiny model keeps none of the shop's guidelines, so it would learn nothing.
         Files.writeString(folder.resolve("rows.jsonl"), "- Write an e. `regex(e)`");
-        Cli run = run(shown("hone recipe guidelines")
+        Cli run = run(shown("docs/guidelines.md", "hone recipe guidelines")
                 + " --model MODEL --chat_template chatml --out runs/shop --skip sft"
                 + " --guidelines FILE --system_prompt Hi"
                 + " --dtype fp32 --max_steps 1 --verdict false --max_completion_length 4 --comparisons 6 --rehearsal_rows 0");
