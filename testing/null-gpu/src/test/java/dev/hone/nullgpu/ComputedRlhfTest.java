@@ -46,12 +46,12 @@ class ComputedRlhfTest {
                 "rlhf --model %s --preferences %s --reward_base %s --out %s"
                         + " --device cuda --verbose true --max_steps 2 --logging_steps 1 --chat_template none"
                         + " --max_completion_length 4 --per_device_train_batch_size 8 --comparisons 12 --gate_accuracy 1e-9"
-                        + " --fail_if_length_suffices false",
+                        + " --fail_if_length_suffices false --reward.max_steps 12 --reward.learning_rate 3e-3",
                 NullDevice.MODEL, pairs, Golden.path("scorers", "deberta-v2_pair"), out), "");
         assertThat(ran.code()).as(ran.text()).isZero();
         assertThat(ran.text()).contains("of GPU memory");
         assertThat(out.resolve("reward/model/config.json")).content().contains("deberta-v2");
-        assertThat(DoubleStream.of(new ComputingDevice.Run(out.resolve("reward"), "").metric("grad_norm"))).hasSize(2)
+        assertThat(DoubleStream.of(new ComputingDevice.Run(out.resolve("reward"), "").metric("grad_norm"))).hasSize(12)
                 .allMatch(Double::isFinite);
         assertThat(out.resolve("model/config.json")).exists();
     }
