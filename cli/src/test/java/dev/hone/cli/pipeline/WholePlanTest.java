@@ -86,6 +86,17 @@ class WholePlanTest {
     }
 
     @Test
+    void theComparisonNeedsRoomForEachLengthOfTheUpdate() throws IOException {
+        List<Double> gigabytes = new ArrayList<>();
+        for (String lengths : List.of("0.5", "0.5 0.7")) {
+            Cli plan = plan(B1, "--device h100 --train_mode full --compare.update_lengths " + lengths);
+            assertFits(plan);
+            gigabytes.add(Double.valueOf(find("(?m)^ *compare .* ([\\d.]+) GB$", plan.out()).orElseThrow()));
+        }
+        assertThat(gigabytes.getLast() - gigabytes.getFirst()).isBetween(5.85, 6.15); // 1.5 B weights in fp32
+    }
+
+    @Test
     void theComparisonExpectsAnswersAsLongAsThoseOfSft() throws IOException {
         List<String> times = new ArrayList<>();
         for (int limit : List.of(128, 2048)) {

@@ -151,7 +151,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     @Override public List<Inference> inferences(Config config, RowSize expected) {
         CompareSettings settings = config.get(CompareSettings.class);
         List<Path> models = new ArrayList<>(models(config));
-        models.addAll(Collections.nCopies(compared(config).size() - models.size(), models.getLast()));
+        models.addAll(Collections.nCopies(writtenUpdates(config), models.getLast()));
         List<Inference> answers = AnswerSampler.inferences(config,
                 Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers(), expected);
         int tokens = answers.getFirst().tokens() + answers.getFirst().newTokens();
@@ -161,6 +161,8 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                 .map(config.get(ModelSettings.class)::withModel)
                 .map(model -> Inference.scoring(model, settings.ratedAnswers() * models.size(), tokens))).toList();
     }
+
+    @Override public int writtenUpdates(Config config) { return compared(config).size() - models(config).size(); }
 
     @Override public boolean opensQloraAdapters() { return true; }
 

@@ -39,6 +39,8 @@ public final class StageEstimator {
     private Optional<StageNeed> merging = Optional.empty();
     /** A policy is expected to answer at the length that the last SFT has taught it. */
     private OptionalDouble answerTokens = OptionalDouble.empty();
+    /** The size of the last training's update; 0 if that stage has already finished. */
+    private long updateBytes;
 
     /** Rows that are not written yet are expected to be like the held-out rows of the last reward model. */
     private RowSize unwritten = RowSize.UNWRITTEN;
@@ -123,7 +125,8 @@ public final class StageEstimator {
                 .apply(plan.withSavedTemplate(stage,
                         standIns.applyTo(withSamples(stage.config()), stage.kind().opensQloraAdapters())));
         if (!(stage.kind() instanceof TrainingStage training)) {
-            addInferences(stage, stage.kind().inferences(config, unwritten));
+            addInferences(stage, stage.kind().inferences(config, unwritten),
+                    stage.kind().writtenUpdates(config) * updateBytes);
             return;
         }
         RunPlan run;
@@ -138,7 +141,7 @@ public final class StageEstimator {
         addTraining(stage, run);
     }
 
-    private void addInferences(PipelineStage stage, List<Inference> inferences) {
+    private void addInferences(PipelineStage stage, List<Inference> inferences, long written) {
         double share = budget.share(stage).values().stream()
                 .mapToDouble(time -> Deadline.duration(time.toString()).toSeconds()).min().orElse(Double.MAX_VALUE);
         OptionalDouble seconds = time(() -> Math.min(share, shortened(inferences).mapToDouble(
@@ -146,7 +149,8 @@ public final class StageEstimator {
         inferences.stream().map(each -> MemoryNeed.of(each, site.hardware(each.model(), 1)))
                 .max(Comparator.comparingDouble(MemoryNeed::least))
                 .ifPresent(
-                        memory -> spend(new StageNeed(stage.name(), false, memory, 0, 0, seconds, Optional.empty())));
+                        memory -> spend(new StageNeed(stage.name(), false, memory, written, written, seconds,
+                                Optional.empty())));
     }
 
     private void addTraining(PipelineStage stage, RunPlan run) {
@@ -167,6 +171,7 @@ public final class StageEstimator {
         }
         RunEstimate estimate = read.orElse(limits);
         MemoryNeed memory = read.isPresent() || rows == Rows.LIMITS ? estimate.need() : limits.need().withAnyRows(run);
+        updateBytes = estimate.updateBytes();
         DiskNeed disk = estimate.disk();
         long present = size(stage.folder().toFile()); // the stage keeps or replaces these files
         spend(new StageNeed(stage.name(), true, memory, disk.peak(estimate.steps(), 0) - present,

@@ -58,6 +58,9 @@ public interface Stage {
      */
     default List<Inference> inferences(Config config, RowSize expected) { return List.of(); }
 
+    /** How many copies of the last training's update the stage writes. */
+    default int writtenUpdates(Config config) { return 0; }
+
     /** Whether the stage opens a model that was merged after QLoRA as its adapter. */
     default boolean opensQloraAdapters() { return false; }
 

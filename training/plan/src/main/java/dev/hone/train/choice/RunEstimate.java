@@ -152,6 +152,8 @@ public final class RunEstimate {
 
     public DiskNeed disk() { return longest.disk(); }
 
+    public long updateBytes() { return longest.updateBytes(); }
+
     public boolean fits() { return memory().total() <= hardware.memory(); }
 
     private Optional<RolloutSettings> rollouts() { return plan.online().map(OnlinePlan::rollouts); }

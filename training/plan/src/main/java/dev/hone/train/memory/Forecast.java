@@ -177,6 +177,11 @@ public final class Forecast {
                 * stateBytes(OptimizerKind.of(run.learning().optim()), Short.BYTES);
     }
 
+    /** The trained weights of the saved model in fp32: all of them, or an adapter. */
+    public long updateBytes() {
+        return (long) (whole ? policy.parameters() : models.getFirst().trained()) * Float.BYTES;
+    }
+
     /** The sizes of a checkpoint and of the saved models. */
     public DiskNeed disk() {
         JobSettings settings = plan.settings();
