@@ -42,7 +42,7 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
     }
 
     private static ObjectNode config(ModelAverage.Term term) {
-        return (ObjectNode) HubConfig.readFile(term.model().resolve(AdapterFolder.CONFIG)).json().deepCopy();
+        return HubConfig.readFile(term.model().resolve(AdapterFolder.CONFIG)).json().deepCopy();
     }
 
     /** PiSSA and its relatives also change the base. */
@@ -73,7 +73,7 @@ record AdapterSum(List<ModelAverage.Term> adapters) {
         int rank = config.path("r").asInt() * adapters.size();
         double alpha = config.path("lora_alpha").asDouble() * adapters.size();
         TrainingRecord record = TrainingRecord.read(first);
-        ObjectNode settings = ((ObjectNode) record.settings().json().deepCopy()).put("lora_r", rank).put("lora_alpha",
+        ObjectNode settings = record.settings().json().deepCopy().put("lora_r", rank).put("lora_alpha",
                 alpha);
         new TrainingRecord(HubConfig.of(settings, TrainingRecord.FILE), record.baseFingerprint()).write(out);
         HubFolder.write(out.resolve(AdapterFolder.CONFIG), config.put("r", rank).put("lora_alpha", alpha));
