@@ -15,6 +15,7 @@ import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.ModelSplit;
 import dev.hone.runtime.ModelVersion;
+import dev.hone.tensor.ComputeDType;
 import dev.hone.text.Role;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +46,8 @@ class SpringChatTest {
 
     @BeforeAll
     static void open() throws IOException {
-        model = ModelLoader.of(TinyModels.language(folder)).languageModel();
+        // In 16 bits, a request with a seed gets no drafts.
+        model = ModelLoader.of(TinyModels.language(folder)).dtype(ComputeDType.FP32).languageModel();
         model.answer(ChatRequest.of("Hi").with(SHORT)); // makes some tables
         model.freeMemory();
     }
