@@ -177,9 +177,14 @@ public final class Forecast {
                 * stateBytes(OptimizerKind.of(run.learning().optim()), Short.BYTES);
     }
 
-    /** The trained weights of the saved model in fp32: all of them, or an adapter. */
-    public long updateBytes() {
-        return (long) (whole ? policy.parameters() : models.getFirst().trained()) * Float.BYTES;
+    /** The size of the policy's update in fp32. */
+    public long updateBytes() { return (long) savedWeights(models.getFirst()) * Float.BYTES; }
+
+    /** Full training saves the whole model, and other modes save only the adapter. */
+    private double savedWeights(ModelMemory model) { return whole ? allWeights(model) : model.trained(); }
+
+    private static double allWeights(ModelMemory model) {
+        return model.isBranch() ? model.trained() : model.count().parameters();
     }
 
     /** The sizes of a checkpoint and of the saved models. */
@@ -188,10 +193,9 @@ public final class Forecast {
         double checkpoint = 0;
         double saved = 0;
         for (ModelMemory model : models.stream().filter(ModelMemory::trains).toList()) {
-            double all = model.isBranch() ? model.trained() : model.count().parameters();
-            double weights = whole ? all : model.trained();
+            double weights = savedWeights(model);
             checkpoint += weights * bytes + model.trained() * state();
-            saved += weights + (!whole && settings.adapter().mergeAdapter() ? all : 0);
+            saved += weights + (!whole && settings.adapter().mergeAdapter() ? allWeights(model) : 0);
         }
         return new DiskNeed(settings, (long) checkpoint, (long) saved * settings.run().saveDtype().dtype().bytes());
     }
