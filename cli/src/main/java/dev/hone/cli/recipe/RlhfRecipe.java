@@ -23,10 +23,9 @@ record RlhfRecipe(RecipeFile recipe, RecipeCommand.Settings settings, Command.Ca
     private static final int ANSWER_TOKENS = 80;
     /** The user's flags that also apply to the test. */
     private static final List<String> OF_TEST = List.of("device", "dtype", "threads");
-    /** About half of the default work, so that the recipe of guidelines ends within a quarter of an hour on two slow cores. */
-    private static final Map<String, Object> BRIEF = Results.row("taught_prompts", 48, "ratings", 320, "comparisons",
-            40,
-            "eval_strategy", "no");
+    /** The recipe of guidelines does about half of the default work, because it is meant as a quick trial. */
+    private static final Map<String, Object> BRIEF = Results.row("taught_prompts", 48, "ratings", 320,
+            "comparisons", 40, "eval_strategy", "no");
 
     /** @param flags of {@code hone rlhf} */
     int run(List<String> flags) {
