@@ -2,19 +2,18 @@ package dev.hone.cli.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.pipeline.io.Results;
 import dev.hone.stored.StoredJob;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,5 +60,51 @@ class RewardBaseTest {
         assertThat(log).contains("a pair of texts").doesNotContain("do not show how the model was trained");
         assertThat(HubConfig.read(folder.resolve("run/reward/model")).json().path("id2label")).hasSize(1);
         assertThat(folder.resolve("run/model/model.safetensors")).exists();
+    }
+
+    /** An encoder whose tokenizer knows only these words. */
+    private Path encoder(String... words) throws IOException {
+        Path saved = Files.createDirectory(folder.resolve("encoder"));
+        for (String name : List.of("config.json", "model.safetensors")) {
+            Files.copy(Golden.path("scorers", "cross_encoder", name), saved.resolve(name));
+        }
+        Files.write(saved.resolve("vocab.txt"),
+                Stream.concat(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), Stream.of(words)).toList());
+        Results.replace(saved.resolve("tokenizer_config.json"), Map.of("tokenizer_class", "BertTokenizer"));
+        return saved;
+    }
+
+    /** Runs a job as if Hone had chosen its encoder, which it does only for larger policies. Returns the log. */
+    private String finishOnTrial(Path encoder, String flags) throws IOException {
+        TinyRlhf task = TinyRlhf.in(folder);
+        Path out = folder.resolve("run");
+        task.finish(out, flags + " --write_only --reward_base " + encoder);
+        ObjectNode job = Results.read(out.resolve(StoredJob.FILE), ObjectNode.class).orElseThrow();
+        job.withObjectProperty("settings").remove("reward_base");
+        job.withObjectProperty("chosen").put("encoderName", encoder.toString());
+        Results.replace(out.resolve(StoredJob.FILE), job);
+
+        String log = task.finish(out, flags + " --resume");
+
+        assertThat(HubConfig.read(out.resolve("reward/model")).json().path("model_type").asString()).isEqualTo("qwen2");
+        assertThat(out.resolve("model/model.safetensors")).exists();
+        assertThat(task.finish(out, flags + " --resume")).doesNotContain("failed its trial");
+        return log;
+    }
+
+    @Test
+    void theLanguageModelReplacesAnEncoderThatFailsTheGate() throws IOException {
+        assertThat(finishOnTrial(encoder("red", "cat"), "--gate_accuracy 0.9"))
+                .containsOnlyOnce("the encoder has failed its trial").containsSubsequence("[3/5] gate", "[3/5] gate");
+    }
+
+    @Test
+    void theLanguageModelReplacesAnEncoderThatCannotSeeWhatWasRated() throws IOException {
+        Path prompts = Files.write(folder.resolve("prompts.jsonl"),
+                IntStream.range(0, 80).mapToObj("{\"prompt\": \"Ask %d:\"}"::formatted).toList());
+
+        assertThat(finishOnTrial(encoder("red", "cat"), "--prompts " + prompts + " --ratings 60 --rounds 1"
+                + " --rater length(target=40,unit=characters) --keep_truncated true --imitate_rated false"))
+                .containsPattern("failed its trial.*cannot tell the answers apart").containsOnlyOnce("] gate");
     }
 }

@@ -59,6 +59,7 @@ public final class Pipeline {
     private final PipelineSettings settings;
     private final PipelinePlan plan;
     private Set<String> trials = Set.of();
+    private Function<PipelineStage, Optional<String>> objection = _ -> Optional.empty();
     private final PipelineState state;
     private final List<String> words;
     private final Consumer<String> notes;
@@ -181,9 +182,14 @@ public final class Pipeline {
         FailedTrial(RuntimeException cause) { super(cause.getMessage(), cause); }
     }
 
-    /** Makes these stages end the run with {@link FailedTrial} if their test fails. */
-    public Pipeline trying(Set<String> stages) {
+    /**
+     * Makes these stages end the run with {@link FailedTrial} if their test fails.
+     *
+     * @param before is asked when a stage would start; its objection ends the run in the same way
+     */
+    public Pipeline trying(Set<String> stages, Function<PipelineStage, Optional<String>> before) {
         trials = stages;
+        objection = before;
         return this;
     }
 
@@ -229,6 +235,8 @@ public final class Pipeline {
         for (StageDecision decision : decisions) {
             PipelineStage stage = decision.stage();
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
+            Optional<String> cause = decision.runs() && !decision.resumes() ? objection.apply(stage) : Optional.empty();
+            if (cause.isPresent()) { throw new FailedTrial(new GateException(cause.get())); }
             try {
                 record(isOutdated(decision, run) ? anew(stage) : decision, run, listener, stop);
                 if (run.stopped().isPresent()) { return run; }

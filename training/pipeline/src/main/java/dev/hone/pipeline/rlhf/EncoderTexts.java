@@ -57,6 +57,9 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
                 .filter(_ -> pieces > RlhfChoice.ENCODER_PIECES.number()));
     }
 
+    /** What the pairs differ in, if an encoder with this tokenizer cannot see it. */
+    Optional<String> unseen(Tokenizer tokenizer) { return blindness(tokenizer).or(() -> lostLayout(tokenizer)); }
+
     /** Raters can prefer a layout also if the words differ. */
     private Optional<String> lostLayout(Tokenizer tokenizer) {
         if (!Arrays.equals(tokenizer.encode("a\nb"), tokenizer.encode("a b"))) { return Optional.empty(); }

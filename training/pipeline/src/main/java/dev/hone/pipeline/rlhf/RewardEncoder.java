@@ -10,9 +10,13 @@ import dev.hone.hub.HubException;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineEstimate;
+import dev.hone.pipeline.plan.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.guess.DatasetReader;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.choice.RlhfChoice;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.task.TaskReader;
 import dev.hone.train.verdict.ReplyWriter;
 
@@ -79,6 +83,15 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
                         "the reward model starts from the language model instead of reward_base, because " + text)
                 .sendTo(notes));
         return cause.isPresent();
+    }
+
+    /** Why Hone's encoder would miss what the raters have judged during the run. Only the first reward stage can tell. */
+    static Optional<String> unseenRatings(RlhfJob job, PipelineStage stage) {
+        if (job.settings().ratingRounds() == 0 || !stage.name().equals(RlhfStages.REWARD)) { return Optional.empty(); }
+        DataSettings rated = stage.config().get(DataSettings.class);
+        EncoderTexts texts = new EncoderTexts(
+                DatasetReader.read(rated.inputs(), rated.readOptions(DataKind.PREFERENCES)).samples(), List.of(), false);
+        return job.chosen().encoderName().flatMap(name -> texts.unseen(Tokenizer.load(Hub.model(name))));
     }
 
     private Optional<String> objection() {

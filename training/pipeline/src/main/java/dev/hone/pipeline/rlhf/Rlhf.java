@@ -355,7 +355,7 @@ public final class Rlhf {
         }
     }
 
-    /** The first gate is the trial of Hone's encoder. If it fails, the language model takes its place. */
+    /** The first ratings and the first gate are the trial of Hone's encoder. If it fails, the language model takes its place. */
     private void replaceEncoder(RlhfJob job) {
         Map<String, Map<String, Object>> stages = new HashMap<>(job.chosen().stages());
         change(job, job.with(ChosenSettings.ofBase(false, true), job.rounds()), chosen -> {
@@ -467,12 +467,13 @@ public final class Rlhf {
     private PipelineRun run(RlhfJob job, PipelineSettings selection, boolean onTrial, Pipeline.Listener listener,
             BooleanSupplier stop) {
         List<String> words = words(job.method());
-        return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)
-                .on(cluster).trying(onTrial ? Set.of(RlhfStages.GATE) : Set.of()).run(listener, stop, run -> {
-                    job.rows().obstacle()
-                            .ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
-                    return run.save();
-                });
+        Pipeline pipeline = new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words,
+                notes).on(cluster);
+        if (onTrial) { pipeline.trying(Set.of(RlhfStages.GATE), stage -> RewardEncoder.unseenRatings(job, stage)); }
+        return pipeline.run(listener, stop, run -> {
+            job.rows().obstacle().ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+            return run.save();
+        });
     }
 
     private record Logged(Consumer<String> notes, List<RunListener> ofStages) implements Pipeline.Listener {
