@@ -52,6 +52,7 @@ nav:
       - Settings of serve: settings-serve.md
       - Routes: routes.md
       - Checks of a verdict: verdict-checks.md
+      - Thresholds: thresholds.md
       - Model families: families.md
       - Limits of input: limits.md
   - The code:

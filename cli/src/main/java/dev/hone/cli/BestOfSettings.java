@@ -29,7 +29,7 @@ public record BestOfSettings(
         Optional<Path> guidelines,
         @Setting(needs = "guidelines", doc = GuidelineReward.Settings.RATER)
         String rater,
-        @Setting(min = 1, doc = "Number of candidates: the usual answer and samples. Default: 6.")
+        @Setting(min = 1, doc = "Number of candidates: the model's own answer and samples. Default: 6.")
         Optional<Integer> bestOf) {
     public BestOfSettings {
         boolean rules = !reward.isEmpty() || guidelines.isPresent();

@@ -171,12 +171,12 @@ class CompareStageTest {
 
         Cli cli = run();
         assertThat(cli.out()).as(cli.err())
-                .containsPattern("picks from 6 answers .*: \\d\\d wins, \\d+ ties?, 0 losses");
-        assertThat(out.resolve("pipeline.html")).content().contains("picks from 6 answers");
+                .containsPattern("best of 6 answers .*: \\d\\d wins, \\d+ ties?, 0 losses");
+        assertThat(out.resolve("pipeline.html")).content().contains("best of 6 answers");
         assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).isEmpty();
 
         assertThat(run("--sft.verdict", "true", "--rater", "model(path=" + out.resolve("reward/model") + ")").out())
-                .contains("the reward model would judge its own picks");
+                .contains("the reward model would judge its own choice");
         assertThat(Verdict.read(out.resolve("sft")).orElseThrow().checks()).map(Verdict.Check::kind).contains("task");
     }
 

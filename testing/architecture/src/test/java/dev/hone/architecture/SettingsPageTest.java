@@ -9,9 +9,12 @@ import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.SettingsTable;
+import dev.hone.model.head.Pooling;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.registry.RewardRules;
+import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.encode.ScorerInput.Mark;
 import dev.hone.train.choice.MainSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -21,7 +24,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The pages of settings equal the records. {@code -Dhone.docs=write} writes them again. */
 class SettingsPageTest {
-    private static final String WRITE = "testing/run SettingsPageTest -Dhone.docs=write";
+    private static final String WRITE = "testing/run SettingsPageTest ThresholdsPageTest -Dhone.docs=write";
 
     private static final List<String> OWN_PAGES = List.of("serve", "evaluate", "benchmark");
 
@@ -54,7 +57,26 @@ class SettingsPageTest {
                 """);
         new TreeMap<>(RewardRules.KINDS).forEach((name, type) -> text.append("\n## " + name + "\n\n")
                 .append(keys(type).isEmpty() ? "It has no settings.\n" : SettingsTable.of(type)));
-        compare("docs/reward-settings.md", text.toString());
+        compare("docs/reward-settings.md", text + scorerInput());
+    }
+
+    private static String scorerInput() {
+        Map<String, List<?>> choices = Map.of("format", List.of(ScorerInput.Format.values()), "begin_token",
+                Stream.of(Mark.values()).filter(mark -> mark != Mark.OPENRLHF).toList(), "end_token",
+                List.of(Mark.values()), ScorerInput.REASONING, List.of(ScorerInput.Reasoning.values()), "pooling",
+                List.of(Pooling.values()));
+        Map<String, String> others = Map.of("frame", "a text such as `Q: {prompt} A: {answer}</s>`", "prefix",
+                "a text before the first one", "unpooled_tokens", "the number of first tokens that the pooling omits");
+        Map<String, Object> keys = new TreeMap<>(ScorerInput.PLAIN.values());
+        keys.putAll(choices);
+        StringBuilder text = new StringBuilder("\n## The keys of scorer_input\n\n| key | values |\n|---|---|\n");
+        keys.forEach((key, value) -> text.append("| `%s` | %s |\n".formatted(key, switch (value) {
+            case Boolean _ -> "true, false";
+            case List<?> all -> all.stream().map(each -> each.toString().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(", "));
+            default -> Objects.requireNonNull(others.get(key), key);
+        })));
+        return text.toString();
     }
 
     /** Each command, with the settings that no other page has. */
@@ -92,7 +114,7 @@ class SettingsPageTest {
         compare("docs/commands.md", text.toString());
     }
 
-    private static void compare(String name, String text) throws IOException {
+    static void compare(String name, String text) throws IOException {
         Path page = Project.root().resolve(name);
         if ("write".equals(System.getProperty("hone.docs"))) { Files.writeString(page, text); }
         assertThat(Project.read(page)).as(name + "; write it anew with " + WRITE).isEqualTo(text);

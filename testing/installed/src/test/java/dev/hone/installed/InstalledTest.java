@@ -65,9 +65,8 @@ class InstalledTest {
     }
 
     @Test
-    void cloneFromAGitUrl() throws Exception {
-        run(project, command(List.of(CLONE.resolve("hone").toString()), DPO));
-        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+    void cloneFromAGitUrlRunsRlhf(@TempDir Path outside) throws Exception {
+        runRlhf(List.of(CLONE.resolve("hone").toString()), project.resolve("model"), outside);
     }
 
     @Test
@@ -103,11 +102,17 @@ class InstalledTest {
 
     @Test
     void archiveRunsRlhf(@TempDir Path outside) throws Exception {
-        copy(project.resolve("model"), outside.resolve("model"));
+        Path model = project.resolve("model");
+        project = outside;
+        runRlhf(unpackedHone(), model, outside);
+    }
+
+    private void runRlhf(List<String> hone, Path model, Path outside) throws Exception {
+        copy(model, outside.resolve("model"));
         project = outside;
         String pair = "{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cow.\"}";
         Files.write(project.resolve("pairs.jsonl"), IntStream.range(0, 80).mapToObj(pair::formatted).toList());
-        run(project, command(unpackedHone(), "rlhf", "--model", "model", "--preferences", "pairs.jsonl",
+        run(project, command(hone, "rlhf", "--model", "model", "--preferences", "pairs.jsonl",
                 "--chat_template", "none", "--grpo.max_steps", "2", "--out", "run"));
         for (String file : List.of("grpo/verdict.json", "model/model.safetensors", "pipeline.html")) {
             assertThat(project.resolve("run", file)).isNotEmptyFile();

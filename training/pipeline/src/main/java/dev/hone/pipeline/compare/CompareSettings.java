@@ -30,7 +30,7 @@ record CompareSettings(
         String rater,
         @Setting(files = true, doc = "Guidelines, by which the answers are ranked. The rater checks those without a reward.")
         Optional<Path> guidelines,
-        @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges without a rater, or picks for best_of.")
+        @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges without a rater, or ranks the answers of best_of.")
         Optional<Path> rewardModel,
         @Setting(doc = "Further rewards that judge if there is no rater.")
         List<String> reward,
@@ -61,8 +61,8 @@ record CompareSettings(
         @Setting(min = 0, doc = "Temperature of the compared answers, which the result stores as its default; 0 ="
                 + " greedy. Default: each model's own decoding.")
         Optional<Double> answerTemperature,
-        @Setting(value = "1", min = 1, doc = "Above 1, an automatic rater also compares the reward model's picks from"
-                + " this many answers with the result's usual answers.")
+        @Setting(value = "1", min = 1, doc = "Above 1, an automatic rater also compares the best of this many answers,"
+                + " by the reward model, with the result's single answer.")
         int bestOf,
         @Setting(doc = "Time limit, such as 90s or 30m. The models then answer fewer prompts.")
         Optional<String> maxTime,

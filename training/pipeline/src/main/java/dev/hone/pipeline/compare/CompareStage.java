@@ -133,7 +133,7 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
                         "different models", "Name the input model only as model, and each trained model once.")
                 .require(settings.bestOf() == 1 || settings.rewardModel().isPresent() && !settings.rater().isEmpty()
                         && !settings.byPeople(), "best_of", settings.bestOf(), "1",
-                        "Measuring picks needs a reward_model and an automatic rater.")
+                        "Measuring best_of needs a reward_model and an automatic rater.")
                 .done();
     }
 

@@ -23,6 +23,7 @@ import dev.hone.train.verdict.Witness;
 /** Lets the rater compare the reward model's picks with the winner's usual answers. It does not affect the verdict. */
 record PickCheck(ContestAnswers writer, Rater rater) {
     static final int PROMPTS = 64;
+    private static final String CHECK = "best_of";
     private static final String KIND = "picks";
 
     private CompareSettings settings() { return writer.settings(); }
@@ -35,7 +36,7 @@ record PickCheck(ContestAnswers writer, Rater rater) {
     Optional<Check> measure(int winner, List<Draw> rated, double seconds) {
         Path scorer = settings().rewardModel().orElseThrow();
         if (Witness.knows(Rater.rewards(settings().rater()), scorer)) {
-            return unmeasured("the reward model would judge its own picks");
+            return unmeasured("the reward model would judge its own choice");
         }
         if (seconds <= 0) { return unmeasured("the time limit has passed"); }
         List<Draw> usual = rated.stream().filter(draw -> draw.sample() == 0).limit(PROMPTS).toList();
@@ -48,9 +49,8 @@ record PickCheck(ContestAnswers writer, Rater rater) {
             if (answers.isEmpty() || samples.isEmpty()) { return Optional.empty(); }
             return rater.rate(pick(files(scorer), usual, answers.get(), samples.get()), settings().ratings(),
                     writer.context())
-                    .map(rankings -> Check.of(KIND, Status.REMARK, "the reward model's picks from "
-                            + settings().bestOf()
-                            + " answers against the usual ones, judged by " + rater.name() + ": "
+                    .map(rankings -> Check.of(CHECK, Status.REMARK, "the reward model's best of "
+                            + settings().bestOf() + " answers against a single one, judged by " + rater.name() + ": "
                             + WinCount.of(rankings, KIND, "usual")));
         } catch (ConfigException | ModelException | FatalRewardException failure) {
             return unmeasured(String.valueOf(failure.getMessage()));
@@ -58,7 +58,7 @@ record PickCheck(ContestAnswers writer, Rater rater) {
     }
 
     private static Optional<Check> unmeasured(String cause) {
-        return Optional.of(Check.of(KIND, Status.DOUBTFUL, "not measured: " + cause));
+        return Optional.of(Check.of(CHECK, Status.DOUBTFUL, "not measured: " + cause));
     }
 
     private List<Rater.Group> pick(ModelSettings files, List<Draw> draws, List<RewardInput> usual,

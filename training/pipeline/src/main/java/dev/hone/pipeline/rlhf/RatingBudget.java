@@ -71,7 +71,7 @@ final class RatingBudget {
                 training, rounds > 1 ? " in " + rounds + " rounds" : "", compared, models,
                 settings.raterRewards()
                         ? ". It also scores the evaluations and the verdict of " + policy.name()
-                        : ". It also rates the reward model's picks")));
+                        : ". It also rates the reward model's best of several answers")));
         return lines;
     }
 
