@@ -10,7 +10,7 @@ import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.RewardSettings;
 
-/** The settings for learning from rewards. The numbers for learned rewards are measured in docs/results.md. */
+/** The settings for learning from rewards. The numbers for learned rewards are measured in bench/trials.md. */
 final class OnlineRules {
     /** The completions of a step, and the least steps. */
     private static final int COMPLETIONS = 32;

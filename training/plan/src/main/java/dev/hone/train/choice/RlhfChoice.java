@@ -5,7 +5,7 @@ import module java.base;
 /**
  * The table of the values that {@code hone rlhf} chooses, each with its reason. A row with a key is a setting of a stage;
  * a row without one is a number in a rule. All other settings are chosen as by {@code hone train}. "Measured" refers to
- * docs/results.md.
+ * bench/trials.md.
  */
 public enum RlhfChoice {
     // The rows
