@@ -69,7 +69,8 @@ class ThresholdsPageTest {
         for (String name : Pattern.compile("\\.").splitAsStream(constant.group(2)).toList()) {
             value = ReflectionSupport.tryToReadFieldValue(
                     ReflectionSupport.findFields(type, field -> field.getName().equals(name),
-                            HierarchyTraversalMode.TOP_DOWN).getFirst(), value)
+                            HierarchyTraversalMode.TOP_DOWN).getFirst(),
+                    value)
                     .getOrThrow(IllegalStateException::new);
             type = value.getClass();
         }

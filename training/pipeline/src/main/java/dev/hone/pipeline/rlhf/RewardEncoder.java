@@ -90,7 +90,8 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
         if (job.settings().ratingRounds() == 0 || !stage.name().equals(RlhfStages.REWARD)) { return Optional.empty(); }
         DataSettings rated = stage.config().get(DataSettings.class);
         EncoderTexts texts = new EncoderTexts(
-                DatasetReader.read(rated.inputs(), rated.readOptions(DataKind.PREFERENCES)).samples(), List.of(), false);
+                DatasetReader.read(rated.inputs(), rated.readOptions(DataKind.PREFERENCES)).samples(), List.of(),
+                false);
         return job.chosen().encoderName().flatMap(name -> texts.unseen(Tokenizer.load(Hub.model(name))));
     }
 

@@ -471,7 +471,8 @@ public final class Rlhf {
                 notes).on(cluster);
         if (onTrial) { pipeline.trying(Set.of(RlhfStages.GATE), stage -> RewardEncoder.unseenRatings(job, stage)); }
         return pipeline.run(listener, stop, run -> {
-            job.rows().obstacle().ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+            job.rows().obstacle()
+                    .ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
             return run.save();
         });
     }
