@@ -78,11 +78,11 @@ final class OnlineRules {
     private static void validation(SettingRules run, int steps) {
         int interval = Math.max(RlhfChoice.VALIDATION_INTERVAL.count(),
                 Math.ceilDiv(steps, RlhfChoice.MOST_VALIDATIONS.count()));
-        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", interval, SettingRules.BEST, true));
+        // The validations of a short run differ by little more than their noise, so the best can be barely trained.
+        boolean isLong = steps > RlhfChoice.VALIDATED_STEPS.count();
+        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", interval, SettingRules.BEST, isLong));
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.VALIDATION_PROMPTS));
-        if (steps > RlhfChoice.VALIDATED_STEPS.count()) {
-            run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT));
-        }
+        if (isLong) { run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT)); }
         int enough = RlhfChoice.VALIDATION_PROMPTS.count();
         if (Math.min(run.rows, run.number("validation_prompts", enough)) >= enough && !run.gives("eval_steps")) {
             run.chosen.putAll(RlhfChoice.settings(RlhfChoice.PATIENCE));
