@@ -246,6 +246,9 @@ public final class MethodOptions {
             system_prompts=false, pooling=mean or {"prefix": "query: "}. Default: as it was trained. Default: empty.
             Key: {@code scorer_input}. */
         default B scorerInput(Map<String, ?> value) { return with("scorer_input", new LinkedHashMap<>(value)); }
+        /** If the tokenizer reads a line break as a blank, as those of most encoders do, change it to read a ¶. The
+            saved tokenizer keeps this. Default: false. Key: {@code mark_line_breaks}. */
+        default B markLineBreaks(boolean value) { return with("mark_line_breaks", value); }
         /** Rows with the same prompt follow each other in groups of up to this size. A step then computes their
             prompt and their common answers once, but has fewer prompts. A whole number of at least 1. Default: 1.
             Key: {@code rows_per_prompt}. */

@@ -14,9 +14,12 @@ import dev.hone.stored.StoredJob;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
+import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -72,6 +75,20 @@ class RewardBaseTest {
                 Stream.concat(Stream.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"), Stream.of(words)).toList());
         Results.replace(saved.resolve("tokenizer_config.json"), Map.of("tokenizer_class", "BertTokenizer"));
         return saved;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"full", "lora --reward.lora_r 4"})
+    void anEncoderLearnsPairsThatDifferOnlyInTheirLines(String mode) throws IOException {
+        Path pairs = Files.write(folder.resolve("lines.jsonl"), IntStream.range(0, 120).mapToObj(
+                "{\"prompt\": \"Ask %d:\", \"chosen\": \"red\\ncat\", \"rejected\": \"red cat\"}"::formatted).toList());
+        Path out = folder.resolve("run");
+
+        new TinyRlhf(TinyRlhf.in(folder).base(), pairs).finish(out, "--gate_accuracy 0.9 --reward.max_steps 40"
+                + " --reward.learning_rate 3e-3 --reward.train_mode " + mode + " --reward_base " + encoder("red", "cat", "¶"));
+
+        assertThat(Tokenizer.load(out.resolve("reward/model")).encode("red\ncat")).containsExactly(5, 7, 6);
+        assertThat(out.resolve("grpo/model")).as("the stage after the gate").exists();
     }
 
     /** Runs a job as if Hone had chosen its encoder, which it does only for larger policies. Returns the log. */

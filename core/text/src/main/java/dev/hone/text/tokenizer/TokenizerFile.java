@@ -56,12 +56,25 @@ public final class TokenizerFile {
     public void splitDigits() {
         JsonNode former = json.path("pre_tokenizer");
         ArrayNode steps = json.putObject("pre_tokenizer").put("type", "Sequence").putArray("pretokenizers");
-        if (former.has("pretokenizers")) {
-            former.get("pretokenizers").forEach(steps::add);
-        } else if (former.isObject()) { steps.add(former); }
+        addSteps(former, "pretokenizers", steps);
         // last, because other steps would put a blank before each digit
         steps.addObject().put("type", "Split").put("behavior", "Isolated").put("invert", false).putObject("pattern")
                 .put("Regex", "[0-9]");
+    }
+
+    /** Reads each line break inside a text as a pilcrow, which the vocabularies of BERT and DeBERTa have. */
+    public void markLineBreaks() {
+        JsonNode former = json.path("normalizer");
+        ArrayNode steps = json.putObject("normalizer").put("type", "Sequence").putArray("normalizers");
+        steps.addObject().put("type", "Strip").put("strip_left", true).put("strip_right", true);
+        steps.addObject().put("type", "Replace").put("content", " ¶ ").putObject("pattern").put("String", "\n");
+        addSteps(former, "normalizers", steps);
+    }
+
+    private static void addSteps(JsonNode former, String list, ArrayNode steps) {
+        if (former.has(list)) {
+            former.get(list).forEach(steps::add);
+        } else if (former.isObject()) { steps.add(former); }
     }
 
     /**

@@ -52,26 +52,9 @@ record EncoderTexts(List<Sample> answered, List<Sample> prompts, boolean singleJ
         List<Passage> written = answered.isEmpty() ? questions() : answers();
         double pieces = written.stream().mapToInt(tokens).sum()
                 / (double) written.stream().mapToInt(text -> text.text().length()).sum();
-        return blindness(encoded).or(() -> lostLayout(tokenizer)).or(() -> Optional
+        return blindness(encoded).or(() -> Optional
                 .of("the encoder's vocabulary lacks many words of these texts, as for code or other languages")
                 .filter(_ -> pieces > RlhfChoice.ENCODER_PIECES.number()));
-    }
-
-    /** What the pairs differ in, if an encoder with this tokenizer cannot see it. */
-    Optional<String> unseen(Tokenizer tokenizer) { return blindness(tokenizer).or(() -> lostLayout(tokenizer)); }
-
-    /** Raters can prefer a layout also if the words differ. */
-    private Optional<String> lostLayout(Tokenizer tokenizer) {
-        if (!Arrays.equals(tokenizer.encode("a\nb"), tokenizer.encode("a b"))) { return Optional.empty(); }
-        List<Sample> rows = RowList.spaced(answered, MEASURED);
-        long different = rows.stream()
-                .filter(row -> row.answers().stream().map(each -> each.text().strip().lines().count()).distinct()
-                        .count() > 1)
-                .count();
-        return Optional
-                .of("the encoder cannot see line breaks, in which " + different + " of " + rows.size()
-                        + " pairs differ")
-                .filter(_ -> different > (1 - NEARLY_ALL) * rows.size());
     }
 
     /** Names the pairs whose answers get the same tokens, unless they are rare. */

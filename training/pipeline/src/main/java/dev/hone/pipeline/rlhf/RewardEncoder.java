@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubException;
+import dev.hone.model.LineBreakMarks;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.pipeline.plan.Overrides;
 import dev.hone.pipeline.plan.PipelineEstimate;
@@ -52,7 +53,7 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
             Config named = ConfigReader.of(RlhfSettings.class)
                     .bind(Map.of("model", NAME, "out", local.out().toString()), StageDraft.ORIGIN);
             Path folder = files.apply(named).get(RlhfSettings.class).model();
-            objection = data.texts().objection(Tokenizer.load(folder));
+            objection = data.texts().objection(tokenizer(folder));
             if (objection.isPresent()) { return rejected(objection.get(), notes); }
             PipelineEstimate.summary("plan: the reward model starts from " + NAME + " (" + LICENCE + ")"
                     + (cached ? "" : ", a download of " + DOWNLOAD)
@@ -69,6 +70,9 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
         }
     }
 
+    /** As the reward stage reads with it. */
+    private static Tokenizer tokenizer(Path encoder) { return Tokenizer.load(LineBreakMarks.text(encoder)); }
+
     private static Optional<Path> rejected(String cause, Consumer<String> notes) {
         notes.accept("the reward model starts from the language model, because " + cause);
         return Optional.empty();
@@ -77,7 +81,7 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
     /** Whether the user's {@code reward_base} would miss what the raters have judged. It then warns. */
     boolean isBlind(Consumer<String> notes) {
         Optional<String> cause = local.rewardBase().filter(TaskReader::isEncoder)
-                .flatMap(base -> data.texts().blindness(Tokenizer.load(base)));
+                .flatMap(base -> data.texts().blindness(tokenizer(base)));
         cause.ifPresent(text -> Notice
                 .warning("model",
                         "the reward model starts from the language model instead of reward_base, because " + text)
@@ -92,7 +96,7 @@ record RewardEncoder(RlhfSettings local, RlhfData data, Overrides overrides) {
         EncoderTexts texts = new EncoderTexts(
                 DatasetReader.read(rated.inputs(), rated.readOptions(DataKind.PREFERENCES)).samples(), List.of(),
                 false);
-        return job.chosen().encoderName().flatMap(name -> texts.unseen(Tokenizer.load(Hub.model(name))));
+        return job.chosen().encoderName().flatMap(name -> texts.blindness(tokenizer(Hub.model(name))));
     }
 
     private Optional<String> objection() {

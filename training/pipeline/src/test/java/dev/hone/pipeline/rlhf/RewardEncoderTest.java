@@ -119,11 +119,10 @@ class RewardEncoderTest {
     }
 
     @Test
-    void pairsThatAlsoDifferInTheirLinesNeedATokenizerThatSeesThem() throws IOException {
-        rejected = answer -> answer + "\nIt is not.";
+    void pairsThatDifferOnlyInTheirLinesKeepTheEncoder() throws IOException {
+        rejected = answer -> answer.replace(" in ", "\nin ");
 
-        assertThat(chosen(SMALL, PROMPT, ANSWER)).isEmpty();
-        assertThat(notes.getLast()).contains("cannot see line breaks, in which 60 of 60 pairs differ");
+        assertThat(chosen(SMALL, PROMPT, ANSWER)).isPresent();
     }
 
     @Test

@@ -65,7 +65,7 @@ final class OnlineRules {
     }
 
     /**
-     * A stage of RLHF runs while it gains, unless the user has set its length or its evaluations. Validation would use
+     * A stage of RLHF is validated, unless the user has set its length or its evaluations. Validation would use
      * up a budget of ratings. With a limit on costs, the highest reward is not the best state.
      */
     private static boolean validates(SettingRules run) {
@@ -78,11 +78,12 @@ final class OnlineRules {
     private static void validation(SettingRules run, int steps) {
         int interval = Math.max(RlhfChoice.VALIDATION_INTERVAL.count(),
                 Math.ceilDiv(steps, RlhfChoice.MOST_VALIDATIONS.count()));
-        // The validations of a short run differ by little more than their noise, so the best can be barely trained.
+        // The validations of a short run differ by little more than their noise, so they neither end it nor choose.
         boolean isLong = steps > RlhfChoice.VALIDATED_STEPS.count();
         run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", interval, SettingRules.BEST, isLong));
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.VALIDATION_PROMPTS));
-        if (isLong) { run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT)); }
+        if (!isLong) { return; }
+        run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT));
         int enough = RlhfChoice.VALIDATION_PROMPTS.count();
         if (Math.min(run.rows, run.number("validation_prompts", enough)) >= enough && !run.gives("eval_steps")) {
             run.chosen.putAll(RlhfChoice.settings(RlhfChoice.PATIENCE));

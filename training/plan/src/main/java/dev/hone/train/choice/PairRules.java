@@ -32,15 +32,20 @@ final class PairRules {
                 }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
-            if (run.stage.isPresent() && run.model.encoder() && run.model.gpus() == 0 && run.isFull()
-                    && run.model.layers() >= LEAST_LAYERS && !run.gives("lisa_activated_layers|layerwise_lr_decay")) {
-                run.chosen.putAll(RlhfChoice.settings(RlhfChoice.ENCODER_LAYERS));
-            }
+            if (run.stage.isPresent() && run.model.encoder()) { encoderOfStage(run); }
             return;
         }
         run.schedule(batch, epochs, FACTOR);
         run.chosen.put("imitation_share", "auto");
         run.rehearse();
+    }
+
+    private static void encoderOfStage(SettingRules run) {
+        run.chosen.putAll(RlhfChoice.settings(RlhfChoice.ENCODER_LINES));
+        if (run.model.gpus() == 0 && run.isFull() && run.model.layers() >= LEAST_LAYERS
+                && !run.gives("lisa_activated_layers|layerwise_lr_decay")) {
+            run.chosen.putAll(RlhfChoice.settings(RlhfChoice.ENCODER_LAYERS));
+        }
     }
 
     /** A prompt with its answers, and the frozen layers, are then computed once. docs/results.md has the accuracies. */

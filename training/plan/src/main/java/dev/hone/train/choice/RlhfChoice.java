@@ -60,6 +60,8 @@ public enum RlhfChoice {
     ENCODER_RATE(0.65),
     /** Measured on a CPU: the upper layers of a deep encoder suffice, in about half of the time. */
     ENCODER_LAYERS("num_layers_unfrozen", 6),
+    /** Raters see the layout of an answer. */
+    ENCODER_LINES("mark_line_breaks", true),
     /** A smaller policy is a toy with a language of its own, which the encoder cannot read. */
     ENCODER_LEAST_PARAMETERS(5e7),
     /** A larger policy knows more than the encoder. */
@@ -94,7 +96,7 @@ public enum RlhfChoice {
     TRAINED_SHARE(0.5),
     /** The steps on a CPU without validation. Nothing would end a longer run that exploits its reward. */
     STEPS(24),
-    /** The least steps with validation, which ends the run when it no longer gains. */
+    /** The least steps with validation. A longer run ends when it no longer gains. */
     VALIDATED_STEPS(72),
     /** The mean reward of fewer prompts is too noisy to end a run. */
     VALIDATION_PROMPTS("validation_prompts", 64),

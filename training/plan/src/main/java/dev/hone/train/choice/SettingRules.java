@@ -30,7 +30,7 @@ final class SettingRules {
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
             "trained_generations", "num_iterations", "temperature", "critic", "critic_learning_rate", "lam",
             "center_rewards", "beta", "beta_entropy", "outlier_penalty", "stop_on_collapse", "imitation_share",
-            "spoiled_pairs",
+            "mark_line_breaks", "spoiled_pairs",
             "similar_prompt_pairs", "detail_pairs", PairRules.ROWS_PER_PROMPT, REHEARSAL, "rehearsal_coef",
             "rehearsal_requests", TeacherRules.HYBRID, SPLIT,
             "validation_prompts", "eval_steps", "early_stopping_patience", "kl_discount", BEST, "update_share",

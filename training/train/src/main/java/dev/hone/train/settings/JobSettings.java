@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
 import dev.hone.hub.Hub;
+import dev.hone.model.LineBreakMarks;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.tensor.ComputeDType;
@@ -52,7 +53,10 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
 
     /** The folder with the run's tokenizer and chat template: that of the adapter to continue from, or of the model. */
     public Path text() {
-        return adapter.adapter().filter(folder -> Tokenizer.file(folder).isPresent()).orElseGet(model::text);
+        Path text = adapter.adapter().filter(folder -> Tokenizer.file(folder).isPresent()).orElseGet(model::text);
+        return find(ScoreSettings.class).filter(ScoreSettings::markLineBreaks).isPresent()
+                ? LineBreakMarks.text(text)
+                : text;
     }
 
     /** The same run with another data type for the computation. */

@@ -35,6 +35,9 @@ public record ScoreSettings(
         Optional<Double> declineBelow,
         @Setting(doc = ScorerReading.DOC)
         Map<String, String> scorerInput,
+        @Setting(value = "false", doc = "If the tokenizer reads a line break as a blank, as those of most encoders do,"
+                + " change it to read a ¶. The saved tokenizer keeps this.")
+        boolean markLineBreaks,
         @Setting(value = "1", min = 1, doc = "Rows with the same prompt follow each other in groups of up to this size. A"
                 + " step then computes their prompt and their common answers once, but has fewer prompts.")
         int rowsPerPrompt) {
