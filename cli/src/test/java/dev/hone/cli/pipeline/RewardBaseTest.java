@@ -85,7 +85,8 @@ class RewardBaseTest {
         Path out = folder.resolve("run");
 
         new TinyRlhf(TinyRlhf.in(folder).base(), pairs).finish(out, "--gate_accuracy 0.9 --reward.max_steps 40"
-                + " --reward.learning_rate 3e-3 --reward.train_mode " + mode + " --reward_base " + encoder("red", "cat", "¶"));
+                + " --reward.learning_rate 3e-3 --reward.train_mode " + mode + " --reward_base "
+                + encoder("red", "cat", "¶"));
 
         assertThat(Tokenizer.load(out.resolve("reward/model")).encode("red\ncat")).containsExactly(5, 7, 6);
         assertThat(out.resolve("grpo/model")).as("the stage after the gate").exists();

@@ -17,8 +17,10 @@ public final class LineBreakMarks {
     public static Path text(Path model) {
         Optional<Path> tokenizer = Tokenizer.file(model);
         if (tokenizer.isEmpty()) { return model; }
-        List<Path> files = AtomicFiles.childrenIfReadable(model).stream().filter(file -> file.toString().endsWith(".json")
-                || HubFolder.companions().contains(file.getFileName().toString())).sorted().toList();
+        List<Path> files = AtomicFiles.childrenIfReadable(model).stream()
+                .filter(file -> file.toString().endsWith(".json")
+                        || HubFolder.companions().contains(file.getFileName().toString()))
+                .sorted().toList();
         String state = files.stream().map(file -> file + " " + file.toFile().lastModified()).toList().toString();
         return HubFolder.derived(tokenizer.get(), "lines", state, (_, copy) -> {
             files.forEach(file -> HubFolder.copy(model, copy, file.getFileName().toString()));
