@@ -92,6 +92,21 @@ class RewardBaseTest {
         assertThat(out.resolve("grpo/model")).as("the stage after the gate").exists();
     }
 
+    @Test
+    void capitalsThatTakeMoreTokensAreNoLongerAnswer() throws IOException {
+        Path pairs = Files.write(folder.resolve("capitals.jsonl"), IntStream.range(0, 120)
+                .mapToObj(
+                        "{\"prompt\": \"Ask %d:\", \"chosen\": \" THE RED CAT\", \"rejected\": \" the red cat\"}"::formatted)
+                .toList());
+        Path out = folder.resolve("run");
+
+        String log = new TinyRlhf(TinyRlhf.in(folder).base(), pairs).finish(out,
+                "--fail_if_length_suffices true --reward.max_steps 20 --reward.learning_rate 3e-3");
+
+        assertThat(log).contains("always the longer answer 50.0 %").doesNotContain("always the longer answer 100.0 %");
+        assertThat(out.resolve("grpo/model")).as("the stage after the gate").exists();
+    }
+
     /** Runs a job as if Hone had chosen its encoder, which it does only for larger policies. Returns the log. */
     private String finishOnTrial(Path encoder, String flags) throws IOException {
         TinyRlhf task = TinyRlhf.in(folder);

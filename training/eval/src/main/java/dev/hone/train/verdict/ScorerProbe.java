@@ -18,6 +18,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.classes.ClassResults;
 import dev.hone.train.classes.WordCounts;
 import dev.hone.train.loop.Subject;
+import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
@@ -135,6 +136,10 @@ final class ScorerProbe implements TaskProbe {
     }
 
     private Measurement byLength(int sign) {
+        if (rows.kind() == DataKind.PREFERENCES) {
+            return alternative(i -> value(read.get(i),
+                    new double[]{sign * RewardQuality.firstLonger(read.get(i), tokenizer), sign * 0.5}));
+        }
         return alternative(i -> value(read.get(i), IntStream.range(0, read.get(i).packed().sequences())
                 .mapToDouble(answer -> sign * read.get(i).answerLength(answer)).toArray()));
     }

@@ -166,7 +166,8 @@ public final class RewardRun {
             RewardQuality.Pair pair = new RewardQuality.Pair(scorer.meaning().number(scores.getFirst()),
                     scorer.meaning().number(scores.getLast()),
                     example.answerLength(0), example.answerLength(1),
-                    Optional.ofNullable(data.firstBetter().get(origin)));
+                    Optional.ofNullable(data.firstBetter().get(origin)),
+                    RewardQuality.firstLonger(example, model.tokenizer()));
             compared.add(Map.entry(origin, pair));
             double margin = pair.chosen() - pair.rejected();
             return new ScoredRow(

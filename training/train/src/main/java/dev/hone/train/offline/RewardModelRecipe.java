@@ -172,7 +172,7 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         RewardScorer scorer = new RewardScorer(model, SCORED_TOGETHER);
         Optional<RewardQuality> quality = data.evaluation().map(EncodedDataset::examples)
                 .filter(held -> data.kind() == DataKind.PREFERENCES && !held.isEmpty())
-                .map(held -> RewardQuality.of(scorer, held));
+                .map(held -> RewardQuality.of(scorer, held, pair -> RewardQuality.firstLonger(pair, data.tokenizer())));
         if (settings.own(ScoreSettings.class).normaliseScores()) {
             List<Encoded> answers = data.training().examples().stream().map(row -> kind.row(row, false))
                     .flatMap(Example::sequences).limit(MOST_SCORED).toList();

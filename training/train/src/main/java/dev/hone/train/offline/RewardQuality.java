@@ -5,6 +5,7 @@ import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.encode.Example;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.loop.NonFiniteException;
 
 /**
@@ -49,9 +50,16 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
      * @param rejectedLength tokens of the worse completion
      * @param chosenFirst whether the better completion is the first one in the data; empty if the columns name the
      *         better one
+     * @param chosenLonger 1 if the better completion is the longer one, 0 if the other is, and ½ otherwise
      */
     public record Pair(double chosen, double rejected, int chosenLength, int rejectedLength,
-            Optional<Boolean> chosenFirst) {
+            Optional<Boolean> chosenFirst, double chosenLonger) {
+        /** Without the texts, the tokens decide which completion is longer. */
+        public Pair(double chosen, double rejected, int chosenLength, int rejectedLength,
+                Optional<Boolean> chosenFirst) {
+            this(chosen, rejected, chosenLength, rejectedLength, chosenFirst, half(chosenLength, rejectedLength));
+        }
+
         public Pair {
             if (!Double.isFinite(chosen) || !Double.isFinite(rejected)) {
                 throw new NonFiniteException("scores " + chosen + " and " + rejected
@@ -68,6 +76,23 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
     /** 1 if the first number is greater, ½ if both are equal, 0 if it is less. */
     private static double half(double one, double other) { return (1 + Math.signum(one - other)) / 2; }
 
+    /**
+     * 1 if the first completion of a pair is longer, 0 if the second is, and ½ otherwise. A longer one has more tokens and
+     * more characters, because capitals take more tokens for the same words.
+     */
+    @Internal
+    public static double firstLonger(Example pair, Tokenizer tokenizer) {
+        int[] characters = IntStream.range(0, 2).map(answer -> {
+            int[] ids = pair.sequence(answer).ids();
+            return tokenizer
+                    .decodeWithoutSpecialTokens(
+                            Arrays.copyOfRange(ids, ids.length - pair.answerLength(answer), ids.length))
+                    .strip().length();
+        }).toArray();
+        double tokens = half(pair.answerLength(0), pair.answerLength(1));
+        return tokens == half(characters[0], characters[1]) ? tokens : 0.5;
+    }
+
     /** @throws IllegalArgumentException if there are no pairs */
     public static RewardQuality of(List<Pair> pairs) {
         if (pairs.isEmpty()) { throw new IllegalArgumentException("no pairs: expected at least one"); }
@@ -75,7 +100,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         boolean ordered = pairs.stream().allMatch(pair -> pair.chosenFirst().isPresent());
         return new RewardQuality(pairs.size(), accuracy, Interval.wilson(accuracy, pairs.size()),
                 mean(pairs, Pair::gap), mean(pairs, pair -> pair.gap() == 0 ? 1 : 0), lengthCorrelation(pairs),
-                calibrationError(pairs), mean(pairs, pair -> half(pair.chosenLength(), pair.rejectedLength())),
+                calibrationError(pairs), mean(pairs, Pair::chosenLonger),
                 ordered
                         ? OptionalDouble.of(mean(pairs, pair -> pair.chosenFirst().orElseThrow() ? 1 : 0))
                         : OptionalDouble.empty());
@@ -83,11 +108,16 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
 
     /** Scores pairs whose first completion is the better one, and measures the accuracy. */
     public static RewardQuality of(RewardScorer scorer, List<Example> pairs) {
+        return of(scorer, pairs, pair -> half(pair.answerLength(0), pair.answerLength(1)));
+    }
+
+    static RewardQuality of(RewardScorer scorer, List<Example> pairs, ToDoubleFunction<Example> firstLonger) {
         double[] scores = scorer
                 .score(pairs.stream().flatMap(pair -> Stream.of(pair.sequence(0), pair.sequence(1))).toList()).stream()
                 .mapToDouble(scorer.meaning()::number).toArray();
         return of(IntStream.range(0, pairs.size()).mapToObj(i -> new Pair(scores[2 * i], scores[2 * i + 1],
-                pairs.get(i).answerLength(0), pairs.get(i).answerLength(1), Optional.empty())).toList());
+                pairs.get(i).answerLength(0), pairs.get(i).answerLength(1), Optional.empty(),
+                firstLonger.applyAsDouble(pairs.get(i)))).toList());
     }
 
     private static double mean(List<Pair> pairs, ToDoubleFunction<Pair> value) {
