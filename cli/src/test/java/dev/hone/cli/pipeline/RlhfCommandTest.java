@@ -139,7 +139,7 @@ class RlhfCommandTest {
                     "--" + method + ".max_steps", "2");
 
             assertThat(cli.code()).as(cli.err()).isZero();
-            assertThat(cli.out()).contains("from the stage sft");
+            assertThat(cli.out()).contains("from the stage sft").doesNotContain("--best_of");
             assertThat(cli.err().contains("already done")).isEqualTo(!method.equals("ppo"));
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
             assertThat(verdict("idle").headline()).contains("sft against the input model");

@@ -65,9 +65,12 @@ public final class PipelineRun {
 
     public Path model() { return out().resolve(PipelinePlan.MODEL); }
 
-    /** The reward model of the last training. Empty with a cost model, because the reward alone prefers harm. */
+    /**
+     * The reward model that has taught the delivered model. One whose policy has lost may prefer that policy's faults. Empty
+     * with a cost model, because the reward alone prefers harm.
+     */
     public Optional<String> rewardModel() {
-        return stages().reversed().stream().filter(PipelineStage::makesModel)
+        return result().flatMap(PipelineResult::stage).stream()
                 .filter(stage -> stage.values(List.of("cost_model")).findAny().isEmpty())
                 .flatMap(stage -> stage.values(List.of("reward_model"))).findFirst().map(Hub::named);
     }

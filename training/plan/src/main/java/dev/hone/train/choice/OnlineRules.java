@@ -80,7 +80,8 @@ final class OnlineRules {
                 Math.ceilDiv(steps, RlhfChoice.MOST_VALIDATIONS.count()));
         // The validations of a short run differ by little more than their noise, so they neither end it nor choose.
         boolean isLong = steps > RlhfChoice.VALIDATED_STEPS.count();
-        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", interval, SettingRules.BEST, isLong));
+        boolean decides = isLong || run.gives("early_stopping_patience|" + SettingRules.BEST);
+        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", decides ? interval : steps, SettingRules.BEST, isLong));
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.VALIDATION_PROMPTS));
         if (!isLong) { return; }
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT));

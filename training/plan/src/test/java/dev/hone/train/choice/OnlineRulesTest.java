@@ -38,8 +38,10 @@ class OnlineRulesTest {
     void onlyALongStageEndsOnAPlateauAndReturnsToItsBestState() {
         assertThat(choose(300, 0, STAGE, Map.of()))
                 .containsAllEntriesOf(
-                        Map.of("validation_prompts", 64, "eval_steps", 12, "load_best_model_at_end", false))
+                        Map.of("validation_prompts", 64, "eval_steps", 72, "load_best_model_at_end", false))
                 .doesNotContainKeys("kl_discount", "early_stopping_patience");
+        assertThat(choose(300, 0, STAGE, Map.of("early_stopping_patience", 2))).containsEntry("eval_steps", 12);
+        assertThat(choose(300, 0, STAGE, Map.of("load_best_model_at_end", true))).containsEntry("eval_steps", 12);
         assertThat(choose(60000, 1, STAGE, Map.of())).containsAllEntriesOf(Map.of("eval_steps", 25, "kl_discount", 0.15,
                 "early_stopping_patience", 3, "load_best_model_at_end", true));
         assertThat(choose(60000, 1, STAGE, Map.of("validation_prompts", 20)))

@@ -74,6 +74,15 @@ public final class SimilarPrompts {
                 .limit(count).map(other -> first + other).toList();
     }
 
+    /** The word that is most frequent in a row's prompt and rare in the others (TF-IDF). Ask in the order of the rows. */
+    Optional<String> keyword(int index) {
+        read(index / BLOCK * BLOCK);
+        Map<String, Double> weights = new LinkedHashMap<>();
+        words(end(block.get(index - first).prompt())).forEach(word -> weights.merge(word,
+                Math.log((double) block.size() / Math.max(1, rowsByWord.getOrDefault(word, List.of()).size())), Double::sum));
+        return weights.keySet().stream().max(Comparator.comparingDouble(weights::get));
+    }
+
     /** The share of common words with each prompt of the block. */
     private double[] shares(int row) {
         double[] common = new double[block.size()];
@@ -93,16 +102,15 @@ public final class SimilarPrompts {
         if (from == first) { return; }
         first = from;
         block = List.copyOf(answers.subList(from, Math.min(answers.size(), from + BLOCK)));
-        words = block.stream().map(Answer::prompt)
-                .map(prompt -> words(prompt.substring(Math.max(0, prompt.length() - CHARACTERS)))
-                        .collect(Collectors.toSet()))
-                .toList();
+        words = block.stream().map(answer -> words(end(answer.prompt())).collect(Collectors.toSet())).toList();
         rowsByWord.clear();
         for (int row = 0; row < block.size(); row++) {
             if (general.test(block.get(row))) { continue; }
             for (String word : words.get(row)) { rowsByWord.computeIfAbsent(word, _ -> new ArrayList<>()).add(row); }
         }
     }
+
+    private static String end(String prompt) { return prompt.substring(Math.max(0, prompt.length() - CHARACTERS)); }
 
     /** The words in lower case. In a script without blanks, each character is a word. */
     static Stream<String> words(String text) {

@@ -149,7 +149,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         if (!further.isEmpty() && Collections.max(further.values()) == 0) {
             warnings.add(further.containsKey(SIMILAR)
                     ? "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"
-                    : "detail_pairs has added no pair: it needs similar prompts, or answers of four or more words");
+                    : "detail_pairs has added no pair: it needs similar prompts, or answers that do not copy their prompts");
         }
         return warnings;
     }

@@ -3,6 +3,8 @@ package dev.hone.train.spoiled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
 import dev.hone.train.spoiled.SpoiledAnswers.Answer;
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +62,17 @@ class DetailPairsTest {
                 .containsExactlyInAnyOrder("dog, ball, run after balls.", "Use: dog, ball, run balls.");
         assertThat(losers(DetailPairs::echoed, "Dog, ball, run.", "I say dog, ball, run now.")).isEmpty();
         assertThat(losers(DetailPairs::echoed, "Use: dog, ball, run.", "Yes.")).isEmpty();
+    }
+
+    @Test
+    void theKeywordOfThePromptReplacesAShortAnswerThatLacksIt() {
+        List<Sample> rows = Stream.of("A big dog. Another word for big:|large", "We ran home. Another word for ran:|rushed",
+                "A cold day. Another word for cold:|ice cold", "A red car. Another word for red:|").map(row -> row.split("\\|", -1))
+                .map(row -> Sample.pair(new Passage.Plain(row[0]), new Passage.Plain(row[1]), new Passage.Plain("no"))).toList();
+        SimilarPrompts prompts = new SimilarPrompts(rows.stream().map(Answer::of).toList(), 1, _ -> false);
+
+        assertThat(IntStream.range(0, 4).mapToObj(row -> new DetailPairs(rows, prompts, 1, true).loser(row, 1)
+                .map(loser -> loser.answer().text()).orElse("none"))).containsExactly("big", "ran", "none", "none");
+        assertThat(new DetailPairs(rows, prompts, 1, false).loser(0, 1)).isEmpty();
     }
 }
