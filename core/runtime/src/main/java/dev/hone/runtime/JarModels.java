@@ -1,6 +1,7 @@
 package dev.hone.runtime;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Finds models that the Maven plugin has added to the resources of a program. A model in a jar is unpacked once into a
@@ -55,8 +56,7 @@ public final class JarModels {
 
     /** Copies resources into a temporary folder. The keys are their paths in this folder. */
     public static Path unpack(Map<String, URL> files) throws IOException {
-        Path folder = Files.createTempDirectory("hone-model-");
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+        Path folder = AtomicFiles.temporaryFolder("hone-model-");
         for (Map.Entry<String, URL> file : files.entrySet()) {
             Path target = folder.resolve(file.getKey()).normalize();
             if (!target.startsWith(folder)) { throw new IOException("a file outside of the model: " + file.getKey()); }
@@ -66,13 +66,5 @@ public final class JarModels {
             }
         }
         return folder;
-    }
-
-    private static void delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-        } catch (IOException | UncheckedIOException gone) { // the system may have deleted the temporary folder
-            return;
-        }
     }
 }

@@ -66,6 +66,13 @@ public final class AtomicFiles {
         }
     }
 
+    /** Creates a temporary folder, which is deleted when the JVM ends. */
+    public static Path temporaryFolder(String prefix) throws IOException {
+        Path folder = Files.createTempDirectory(prefix);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> { var _ = tryDeleteTree(folder); }));
+        return folder;
+    }
+
     /** Renames a file in one step, and replaces an existing one. Buckets refuse folders: see {@link WholeFolder}. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
