@@ -11,6 +11,7 @@ import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.ParameterSource.Start;
+import dev.hone.model.layer.RowOps;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
@@ -27,8 +28,12 @@ import dev.hone.tensor.autograd.Tape;
  */
 record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table, Optional<NormLayer> norm,
         List<Linear> projections) {
-    /** Shorter sequences form one group. */
+    /** On a GPU, shorter sequences form one group. */
     private static final int SHORT = 16;
+    /** On a CPU, the lengths in a group differ by less than this. */
+    private static final int STEP = 8;
+    /** On a CPU, the most scores of one head in a group of several sequences. */
+    private static final int CACHED = 1 << 15;
 
     static RelativeAttention make(RelativePositions form, ModelSpec spec, TensorNames names, ParameterSource source) {
         long width = spec.size().hidden();
@@ -52,11 +57,10 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
     /**
      * Sequences that are padded to one length L.
      *
-     * @param rows their tokens in the batch
      * @param distances [L, L], the row of the table for each query and key, counted from {@code first}
      * @param count the rows of the table that they need
      */
-    private record Group(Tensor rows, PaddedAttention attention, Tensor distances, int first, int count) {}
+    private record Group(PaddedAttention attention, Tensor distances, int first, int count) {}
 
     /**
      * The attention of one pass.
@@ -65,47 +69,51 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
      */
     Attending of(int[] starts, IntFunction<Linear> ofTokens, DType dtype, Device device, double dropout) {
         IntUnaryOperator length = n -> starts[n + 1] - starts[n];
-        Map<Integer, List<Integer>> similar = IntStream.range(0, starts.length - 1)
-                .filter(n -> length.applyAsInt(n) > 0)
-                .boxed().collect(Collectors.groupingBy(n -> Integer.highestOneBit((length.applyAsInt(n) - 1) / SHORT),
-                        TreeMap::new, Collectors.toList()));
-        List<Group> groups = new ArrayList<>();
-        int[] places = new int[starts[starts.length - 1]];
-        int place = 0;
-        for (List<Integer> sequences : similar.values()) {
-            int[] rows = sequences.stream().flatMapToInt(n -> IntStream.range(starts[n], starts[n + 1])).toArray();
-            for (int row : rows) { places[row] = place++; }
-            PaddedAttention.Texts texts = PaddedAttention.Texts
-                    .of(sequences.stream().mapToInt(length::applyAsInt).toArray(), device);
-            groups.add(group(TokenBatch.index(rows, device),
-                    PaddedAttention.of(texts, texts, false, spec.attention(), dtype, dropout)));
-        }
-        Group widest = groups.getLast();
+        List<List<Integer>> similar = similar(starts.length - 1, length, device);
+        List<Group> groups = similar.stream()
+                .map(sequences -> PaddedAttention.Texts.of(sequences.stream().mapToInt(length::applyAsInt).toArray(), device))
+                .map(texts -> group(PaddedAttention.of(texts, texts, false, spec.attention(), dtype, dropout), device)).toList();
+        int[] rows = similar.stream().flatMap(List::stream).flatMapToInt(n -> IntStream.range(starts[n], starts[n + 1])).toArray();
+        int[] places = new int[rows.length];
+        for (int place = 0; place < rows.length; place++) { places[rows[place]] = place; }
+        long[] counts = similar.stream().mapToLong(sequences -> sequences.stream().mapToInt(length::applyAsInt).sum()).toArray();
+        Group widest = Collections.max(groups, Comparator.comparingInt(Group::count));
         Tensor needed = TokenBatch.index(IntStream.range(widest.first, widest.first + widest.count).toArray(), device);
+        Tensor grouped = TokenBatch.index(rows, device);
         Tensor order = TokenBatch.index(places, device);
         return (tape, qkv, layer) -> {
             Tensor distances = distances(tape, needed,
                     projections.isEmpty() ? ofTokens.apply(layer) : projections.get(layer));
-            List<Tensor> parts = groups.stream().map(group -> group.attention.attend(tape,
-                    List.of(Ops.rows(tape, qkv, group.rows)), List.of(distances),
-                    (queries, keys, given) -> scores(queries,
-                            keys, given.getFirst().narrow(0, group.first - widest.first, group.count),
-                            group.distances)))
-                    .toList();
+            List<Tensor> projected = RowOps.splitRows(tape, Ops.rows(tape, qkv, grouped), counts);
+            List<Tensor> parts = new ArrayList<>();
+            for (Group group : groups) {
+                parts.add(group.attention.attend(tape, List.of(projected.get(parts.size())), List.of(distances),
+                        (queries, keys, given) -> scores(queries, keys,
+                                given.getFirst().narrow(0, group.first - widest.first, group.count), group.distances)));
+            }
             return parts.size() == 1
                     ? parts.getFirst()
                     : Ops.composed(tape, parts, given -> Tensors.cat(given, 0).indexSelect(0, order));
         };
     }
 
-    private Group group(Tensor rows, PaddedAttention attention) {
+    /** Groups the sequences. A GPU needs few groups. A CPU needs little padding, and scores that fit into its cache. */
+    private static List<List<Integer>> similar(int sequences, IntUnaryOperator length, Device device) {
+        Map<Integer, List<Integer>> byLength = IntStream.range(0, sequences).filter(n -> length.applyAsInt(n) > 0).boxed()
+                .collect(Collectors.groupingBy(n -> device.isCpu()
+                        ? Math.ceilDiv(length.applyAsInt(n), STEP) * STEP
+                        : Integer.highestOneBit((length.applyAsInt(n) - 1) / SHORT), TreeMap::new, Collectors.toList()));
+        return byLength.entrySet().stream().flatMap(same -> same.getValue().stream()
+                .gather(Gatherers.windowFixed(device.isCpu() ? Math.max(1, CACHED / same.getKey() / same.getKey()) : sequences))).toList();
+    }
+
+    private Group group(PaddedAttention attention, Device device) {
         int length = attention.queries().longest();
         int[] byDistance = IntStream.range(1 - length, length).map(form::row).toArray();
         IntSummaryStatistics used = IntStream.of(byDistance).summaryStatistics();
         int[] distances = new int[length * length];
         Arrays.setAll(distances, i -> byDistance[i / length - i % length + length - 1] - used.getMin());
-        return new Group(rows, attention, TokenBatch.index(distances, rows.device()).view(length, length),
-                used.getMin(),
+        return new Group(attention, TokenBatch.index(distances, device).view(length, length), used.getMin(),
                 used.getMax() - used.getMin() + 1);
     }
 

@@ -11,20 +11,25 @@ public final class RowOps {
     private RowOps() {}
 
     /** Splits rows into adjacent blocks of columns. Do not {@linkplain Tape#free free} the blocks early. */
-    public static List<Tensor> split(Tape tape, Tensor x, long... widths) {
+    public static List<Tensor> split(Tape tape, Tensor x, long... widths) { return split(tape, x, 1, widths); }
+
+    /** As {@link #split}, for blocks of rows. */
+    public static List<Tensor> splitRows(Tape tape, Tensor x, long... counts) { return split(tape, x, 0, counts); }
+
+    private static List<Tensor> split(Tape tape, Tensor x, int axis, long[] sizes) {
         List<Tensor> parts = new ArrayList<>();
         long first = 0;
-        for (long width : widths) {
-            try (Tensor columns = x.narrow(1, first, width)) {
-                parts.add(columns.contiguous());
+        for (long size : sizes) {
+            try (Tensor block = x.narrow(axis, first, size)) {
+                parts.add(block.contiguous());
             }
-            first += width;
+            first += size;
         }
         if (tape.requiresGrad(x)) {
             parts.forEach(tape::track);
             tape.last(() -> {
                 try (Scope scope = Scope.open()) {
-                    tape.addGradient(x, Tensors.cat(parts.stream().map(tape::gradient).toList(), 1));
+                    tape.addGradient(x, Tensors.cat(parts.stream().map(tape::gradient).toList(), axis));
                 }
                 parts.forEach(Tensor::close);
             });
