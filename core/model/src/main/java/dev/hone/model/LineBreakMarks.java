@@ -34,7 +34,9 @@ public final class LineBreakMarks {
             if (Arrays.equals(words.encode("a\nb"), words.encode("a b"))) { mark(model, copy); }
             return copy;
         } catch (IOException e) {
-            throw new ModelException("cannot copy the tokenizer of " + model + " (" + e + "): set java.io.tmpdir to a writable folder", e);
+            throw new ModelException(
+                    "cannot copy the tokenizer of " + model + " (" + e + "): set java.io.tmpdir to a writable folder",
+                    e);
         }
     }
 

@@ -71,12 +71,16 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         IntUnaryOperator length = n -> starts[n + 1] - starts[n];
         List<List<Integer>> similar = similar(starts.length - 1, length, device);
         List<Group> groups = similar.stream()
-                .map(sequences -> PaddedAttention.Texts.of(sequences.stream().mapToInt(length::applyAsInt).toArray(), device))
-                .map(texts -> group(PaddedAttention.of(texts, texts, false, spec.attention(), dtype, dropout), device)).toList();
-        int[] rows = similar.stream().flatMap(List::stream).flatMapToInt(n -> IntStream.range(starts[n], starts[n + 1])).toArray();
+                .map(sequences -> PaddedAttention.Texts.of(sequences.stream().mapToInt(length::applyAsInt).toArray(),
+                        device))
+                .map(texts -> group(PaddedAttention.of(texts, texts, false, spec.attention(), dtype, dropout), device))
+                .toList();
+        int[] rows = similar.stream().flatMap(List::stream).flatMapToInt(n -> IntStream.range(starts[n], starts[n + 1]))
+                .toArray();
         int[] places = new int[rows.length];
         for (int place = 0; place < rows.length; place++) { places[rows[place]] = place; }
-        long[] counts = similar.stream().mapToLong(sequences -> sequences.stream().mapToInt(length::applyAsInt).sum()).toArray();
+        long[] counts = similar.stream().mapToLong(sequences -> sequences.stream().mapToInt(length::applyAsInt).sum())
+                .toArray();
         Group widest = Collections.max(groups, Comparator.comparingInt(Group::count));
         Tensor needed = TokenBatch.index(IntStream.range(widest.first, widest.first + widest.count).toArray(), device);
         Tensor grouped = TokenBatch.index(rows, device);
@@ -99,12 +103,16 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
 
     /** Groups the sequences. A GPU needs few groups. A CPU needs little padding, and scores that fit into its cache. */
     private static List<List<Integer>> similar(int sequences, IntUnaryOperator length, Device device) {
-        Map<Integer, List<Integer>> byLength = IntStream.range(0, sequences).filter(n -> length.applyAsInt(n) > 0).boxed()
+        Map<Integer, List<Integer>> byLength = IntStream.range(0, sequences).filter(n -> length.applyAsInt(n) > 0)
+                .boxed()
                 .collect(Collectors.groupingBy(n -> device.isCpu()
                         ? Math.ceilDiv(length.applyAsInt(n), STEP) * STEP
-                        : Integer.highestOneBit((length.applyAsInt(n) - 1) / SHORT), TreeMap::new, Collectors.toList()));
+                        : Integer.highestOneBit((length.applyAsInt(n) - 1) / SHORT), TreeMap::new,
+                        Collectors.toList()));
         return byLength.entrySet().stream().flatMap(same -> same.getValue().stream()
-                .gather(Gatherers.windowFixed(device.isCpu() ? Math.max(1, CACHED / same.getKey() / same.getKey()) : sequences))).toList();
+                .gather(Gatherers
+                        .windowFixed(device.isCpu() ? Math.max(1, CACHED / same.getKey() / same.getKey()) : sequences)))
+                .toList();
     }
 
     private Group group(PaddedAttention attention, Device device) {

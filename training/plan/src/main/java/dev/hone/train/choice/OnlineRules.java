@@ -81,7 +81,8 @@ final class OnlineRules {
         // The validations of a short run differ by little more than their noise, so they neither end it nor choose.
         boolean isLong = steps > RlhfChoice.VALIDATED_STEPS.count();
         boolean decides = isLong || run.gives("early_stopping_patience|" + SettingRules.BEST);
-        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", decides ? interval : steps, SettingRules.BEST, isLong));
+        run.chosen.putAll(
+                Map.of(SettingRules.STEPS, steps, "eval_steps", decides ? interval : steps, SettingRules.BEST, isLong));
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.VALIDATION_PROMPTS));
         if (!isLong) { return; }
         run.chosen.putAll(RlhfChoice.settings(RlhfChoice.KL_DISCOUNT));

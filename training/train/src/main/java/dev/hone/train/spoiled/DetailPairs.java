@@ -35,13 +35,16 @@ record DetailPairs(List<Sample> rows, SimilarPrompts prompts, long seed, boolean
         BiFunction<String, String, Loser> loser = (kind, text) -> new Loser(kind,
                 SpoiledAnswers.rewritten(rows.get(row), best.replaced(text)));
         return omitted(best, random).map(text -> loser.apply(OMITTED, text))
-                .or(() -> echoed(best, random).or(() -> keyword(row, best)).filter(_ -> echoes).map(text -> loser.apply(ECHOED, text)));
+                .or(() -> echoed(best, random).or(() -> keyword(row, best)).filter(_ -> echoes)
+                        .map(text -> loser.apply(ECHOED, text)));
     }
 
     /** The keyword of the prompt, in place of an answer that is too short for a longer echo. */
     private Optional<String> keyword(int row, Answer answer) {
         List<String> said = SimilarPrompts.words(answer.text()).toList();
-        return said.isEmpty() || said.size() > SHORTEST_ECHO ? Optional.empty() : prompts.keyword(row).filter(word -> !said.contains(word));
+        return said.isEmpty() || said.size() > SHORTEST_ECHO
+                ? Optional.empty()
+                : prompts.keyword(row).filter(word -> !said.contains(word));
     }
 
     /** The best answer, with a prompt whose last turn has another detail. */

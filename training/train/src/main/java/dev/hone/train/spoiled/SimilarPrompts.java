@@ -79,7 +79,8 @@ public final class SimilarPrompts {
         read(index / BLOCK * BLOCK);
         Map<String, Double> weights = new LinkedHashMap<>();
         words(end(block.get(index - first).prompt())).forEach(word -> weights.merge(word,
-                Math.log((double) block.size() / Math.max(1, rowsByWord.getOrDefault(word, List.of()).size())), Double::sum));
+                Math.log((double) block.size() / Math.max(1, rowsByWord.getOrDefault(word, List.of()).size())),
+                Double::sum));
         return weights.keySet().stream().max(Comparator.comparingDouble(weights::get));
     }
 

@@ -66,9 +66,12 @@ class DetailPairsTest {
 
     @Test
     void theKeywordOfThePromptReplacesAShortAnswerThatLacksIt() {
-        List<Sample> rows = Stream.of("A big dog. Another word for big:|large", "We ran home. Another word for ran:|rushed",
-                "A cold day. Another word for cold:|ice cold", "A red car. Another word for red:|").map(row -> row.split("\\|", -1))
-                .map(row -> Sample.pair(new Passage.Plain(row[0]), new Passage.Plain(row[1]), new Passage.Plain("no"))).toList();
+        List<Sample> rows = Stream
+                .of("A big dog. Another word for big:|large", "We ran home. Another word for ran:|rushed",
+                        "A cold day. Another word for cold:|ice cold", "A red car. Another word for red:|")
+                .map(row -> row.split("\\|", -1))
+                .map(row -> Sample.pair(new Passage.Plain(row[0]), new Passage.Plain(row[1]), new Passage.Plain("no")))
+                .toList();
         SimilarPrompts prompts = new SimilarPrompts(rows.stream().map(Answer::of).toList(), 1, _ -> false);
 
         assertThat(IntStream.range(0, 4).mapToObj(row -> new DetailPairs(rows, prompts, 1, true).loser(row, 1)
