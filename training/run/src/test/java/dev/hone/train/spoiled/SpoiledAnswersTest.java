@@ -171,7 +171,8 @@ class SpoiledAnswersTest {
                 ConfigReader.record(LabelledSettings.class, Map.of("detail_pairs", 1, "similar_prompt_pairs", 1)),
                 SampleOrder.Reads.ALL, ScorerInput.PLAIN);
 
-        assertThat(data.report().render(false)).contains("5 of a similar prompt, 6 with a changed prompt, 1 with an echo");
+        assertThat(data.report().render(false))
+                .contains("5 of a similar prompt, 6 with a changed prompt, 1 with an echo");
         Sample pair = data.trainingSamples().get(1);
         Sample rejected = AnswerPrompt.rejected(pair).orElseThrow();
         assertThat(rejected.answers()).containsExactly(pair.answers().getFirst());
