@@ -2,6 +2,7 @@ package dev.hone.environment;
 
 import module java.base;
 import module java.compiler;
+import dev.hone.config.io.AtomicFiles;
 import javax.tools.ToolProvider;
 
 /**
@@ -23,7 +24,7 @@ final class SourceClass {
         }
         try {
             String text = Files.readString(file);
-            Path classes = Files.createTempDirectory("hone-environment");
+            Path classes = AtomicFiles.temporaryFolder("hone-environment");
             Path source = Files.writeString(classes.resolve(file.getFileName()), PACKAGE.matcher(text).find()
                     ? text
                     : "import module java.base; import dev.hone.environment.*; " + text); // keeps the line numbers
@@ -34,9 +35,6 @@ final class SourceClass {
                             System.getProperty("java.class.path")),
                     null, files.getJavaFileObjects(source)).call();
             if (!compiled) { throw new IllegalArgumentException(file + " does not compile:\n" + messages); }
-            try (Stream<Path> made = Files.walk(classes)) {
-                made.forEach(each -> each.toFile().deleteOnExit());
-            }
             Matcher owner = PACKAGE.matcher(text);
             String name = file.getFileName().toString().replaceFirst("\\.java$", "");
             return Class.forName(owner.find() ? owner.group(1) + "." + name : name, true, new URLClassLoader(
