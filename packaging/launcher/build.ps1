@@ -65,7 +65,7 @@ $null = [IO.Directory]::CreateDirectory($State)
 [IO.File]::WriteAllLines("$State/build.log", $log)
 if (-not (Read-State 'classpath')) {
     $log -match '^\[ERROR\]' | Select-Object -First 20 | ForEach-Object { [Console]::Error.WriteLine($_) }
-    if ($log -match 'Could not transfer') {
+    if ($log -match '\[ERROR\].*Could not transfer') {
         Write-Note 'not everything could be fetched. Check the network and https_proxy, or name a proxy or mirror in .m2\settings.xml.'
     }
     throw "the build failed; all of its output is in $State/build.log"

@@ -247,7 +247,7 @@ build() {
             trust_authorities || break
             continue
         fi
-        grep -q 'Could not transfer' "$LOG" || break
+        grep -q '^\[ERROR\].*Could not transfer' "$LOG" || break
         [ "$tries" -lt "$TRIES" ] || break
         tries=$((tries + 1))
         say "a transfer broke off; going on, try $tries of $TRIES …"
@@ -259,7 +259,7 @@ build() {
         restore_classpath
         if grep -q 'PKIX path' "$LOG"; then
             say "the repository's certificate is not trusted: set SSL_CERT_FILE to a PEM file with your company's authority."
-        elif grep -q 'Could not transfer' "$LOG"; then
+        elif grep -q '^\[ERROR\].*Could not transfer' "$LOG"; then
             say "not everything could be fetched. Check the network and https_proxy, or name a proxy or mirror in ~/.m2/settings.xml;"
             say "then run the same command again: what is there is kept, and it goes on with the rest."
             [ -z "$PROFILE" ] || say "If only a login node has internet, build there: HONE_BUILD_OPTS=-P$PROFILE ./hone doctor"

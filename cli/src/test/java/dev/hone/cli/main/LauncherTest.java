@@ -546,6 +546,19 @@ class LauncherTest {
     }
 
     @Test
+    void aWarningAboutMetadataDoesNotMakeAnotherErrorOneOfTheNetwork() throws Exception {
+        environment.put("JAVA_HOME", jdk("good", "25").toString());
+        Files.delete(root.resolve("cli/target/classpath"));
+        maven("""
+                echo x >> tries.txt
+                echo "[WARNING] Could not transfer metadata /.meta/prefixes.txt from/to central: HTTP Status: 403"
+                echo "[ERROR] COMPILATION ERROR"
+                """);
+        assertThat(hone("version").err()).contains("COMPILATION ERROR").doesNotContain("network");
+        assertThat(root.resolve("tries.txt")).hasContent("x");
+    }
+
+    @Test
     void whatCannotBeWrittenIsNamedOrGoneRound() throws Exception {
         environment.put("JAVA_HOME", jdk("good", "25").toString());
         environment.put("HOME", "/dev/null/home");
