@@ -1,9 +1,8 @@
 /*
- * Causal attention of packed sequences in float32, and its gradient. CausalKernels.java describes the functions.
+ * Attention of packed sequences in float32, and its gradient. AttentionKernels.java describes the functions.
  * Each lane of a vector holds one query. So a query's result depends neither on other queries nor on the vector width.
  */
 #include "vectors.h"
-#include "exponential.h"
 
 enum { ROWS = 8 /* rows of a product whose sums are in registers together */ };
 
@@ -12,10 +11,10 @@ typedef struct {
     long first, step;
 } Columns;
 
-/* CausalKernels.java writes these fields in this order. */
+/* AttentionKernels.java writes these fields in this order. */
 typedef struct {
     const float *qkv;
-    long key_heads, group, size, window;
+    long key_heads, group, size, window, causal;
     Columns queries, keys, values;
     const float *cosines, *sines;
     long pairs, adjacent;
@@ -37,8 +36,17 @@ typedef struct {
 typedef struct {
     long count, from, end;
     long rows[LANES], heads[LANES];
-    ints positions;
+    ints hidden, last; /* each query sees the keys after `hidden`, up to `last` */
 } Block;
+
+/* e^x for x from -87 to 0, with the polynomial of Cephes' expf. */
+INLINE floats exponential(floats x) {
+    floats whole = x * 1.44269504f + 12582912.f, n = whole - 12582912.f;
+    floats r = x - n * 0.693359375f - n * -2.12194440e-4f;
+    floats p = (r * 1.9875691500e-4f + 1.3981999507e-3f) * r + 8.3334519073e-3f;
+    p = ((p * r + 4.1665795894e-2f) * r + 1.6666665459e-1f) * r + 5.0000001201e-1f;
+    return (p * r * r + r + 1.f) * (floats)(((ints)whole + 127) << 23);
+}
 
 INLINE long round_up(long x, long unit) { return (x + unit - 1) / unit * unit; }
 
@@ -155,16 +163,18 @@ static void begin(Task *task, const Layer *layer, long index, float *scratch) {
 static int weigh(Block *block, const Layer *layer, const Task *task, long first) {
     block->count = least(LANES, (task->tokens - task->ahead) * layer->group - first);
     if (block->count <= 0) return 0;
+    const long reach = layer->window ? layer->window : task->tokens;
     for (long lane = 0, token = first / layer->group, head = first % layer->group; lane < LANES; lane++) {
         block->rows[lane] = task->start + token;
         block->heads[lane] = head;
-        block->positions[lane] = task->ahead + token;
+        block->hidden[lane] = task->ahead + token - reach;
+        block->last[lane] = least(task->ahead + token + (layer->causal ? 0 : reach - 1), task->tokens - 1);
         float *query = task->queries + lane * task->width;
         scale(layer->qkv + query_place(layer, task, block, lane), query, layer->size, layer->scale);
         rotate(layer, query, block->rows[lane], 1);
         if (lane + 1 < block->count && ++head == layer->group) head = 0, token++; /* spare lanes repeat the last query */
     }
-    const ints last = block->positions, hidden = last - (int32_t)(layer->window ? layer->window : task->tokens);
+    const ints last = block->last, hidden = block->hidden;
     block->from = hidden[0] < 0 ? 0 : (hidden[0] + 1) / ROWS * ROWS;
     block->end = round_up(last[LANES - 1] + 1, ROWS);
     const int32_t from = block->from, end = block->end;
@@ -196,7 +206,7 @@ static void store(const Layer *layer, const Task *task, const float *keys_values
     }
 }
 
-void hone_causal_forward(const Layer *layer, long index, long step, float *scratch, float *out, float *seen) {
+void hone_attention_forward(const Layer *layer, long index, long step, float *scratch, float *out, float *seen) {
     for (; index < layer->sequences * layer->key_heads; index += step) {
         Task task;
         Block block;
@@ -211,7 +221,7 @@ void hone_causal_forward(const Layer *layer, long index, long step, float *scrat
     }
 }
 
-void hone_causal_backward(const Layer *layer, long index, long step, float *scratch, const float *by_out, float *by_seen,
+void hone_attention_backward(const Layer *layer, long index, long step, float *scratch, const float *by_out, float *by_seen,
                           float *by_qkv) {
     for (const long size = layer->size; index < layer->sequences * layer->key_heads; index += step) {
         Task task;
@@ -240,7 +250,7 @@ void hone_causal_backward(const Layer *layer, long index, long step, float *scra
     }
 }
 
-void hone_causal_sum(const Layer *layer, long part, const float *by_seen, float *by_qkv) {
+void hone_attention_sum(const Layer *layer, long part, const float *by_seen, float *by_qkv) {
     const long keys = layer->key_starts[layer->sequences], size = layer->size, head = part % layer->key_heads;
     const Columns columns = part < layer->key_heads ? layer->keys : layer->values;
     for (long key = 0; key < keys; key++) {

@@ -19,7 +19,7 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
             && JvmOptions.optimises();
 
     /**
-     * Whether Hone uses the Vector API, which speeds up norms, losses, optimizers and recurrent layers. It needs
+     * Whether Hone uses the Vector API, which speeds up optimizers and recurrent layers. It needs
      * {@code --add-modules=jdk.incubator.vector}, and the optimising compiler: without it, plain loops are faster. The C
      * kernels need neither.
      */

@@ -161,7 +161,7 @@ class ModelsTest {
             Tensor wide = Tensors.zeros(DType.FLOAT32, GPU, 64);
             Tensor narrow = wide.to(DType.BFLOAT16);
             assertThat(Counter.LAUNCHES.during(() -> fast.rmsNorm(x, wide, 1e-6))).isEqualTo(3); // two conversions
-            assertThat(Counter.LAUNCHES.during(() -> fast.fusedLayerNorm(List.of(x, narrow, narrow), 1e-6)))
+            assertThat(Counter.LAUNCHES.during(() -> fast.layerNorm(List.of(x, narrow, narrow), 1e-6)))
                     .isEqualTo(1);
         }
     }

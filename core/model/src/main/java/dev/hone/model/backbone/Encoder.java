@@ -141,7 +141,7 @@ public final class Encoder extends Backbone {
         IntFunction<Attention> attention = ropes.byLayer(ropes.angles(table -> table.of(rows)), angles -> {
             Attention.Plan plan = new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
                     rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles, Optional.empty());
-            return tape.isRecording() ? kernels.attention(plan) : kernels.inferenceAttention(plan);
+            return kernels.attention(plan);
         });
         return Attending.of(attention, Optional.empty(), dropout > 0);
     }

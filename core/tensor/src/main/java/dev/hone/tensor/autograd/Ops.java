@@ -83,47 +83,7 @@ public final class Ops {
     public static Tensor layerNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias, double epsilon) {
         List<Tensor> inputs = bias.map(shift -> List.of(x, weight.value(), shift.value()))
                 .orElseGet(() -> List.of(x, weight.value()));
-        Optional<Kernels.Result> fused = Kernels.of(x.device()).fusedLayerNorm(inputs, epsilon);
-        return fused.isPresent()
-                ? recordNorm(tape, x, weight, bias, fused.get())
-                : composedLayerNorm(tape, x, weight, bias, epsilon);
-    }
-
-    private static Tensor composedLayerNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias,
-            double epsilon) {
-        Tensor y = Kernels.of(x.device()).layerNormValue(x, weight.value(), bias.map(Parameter::value), epsilon)
-                .orElseGet(() -> Scope.tidy(() -> {
-                    Tensor centred = centred(x);
-                    Tensor normed = centred.mul(inverseDeviation(centred, epsilon)).mul(weight.value());
-                    return bias.map(shift -> normed.add(shift.value())).orElse(normed).to(x.dtype());
-                }));
-        if (!tape.requiresGrad(x) && !weight.trainable()) { return y; }
-        return tape.record(y, gradient -> {
-            Tensor normed = centred(x);
-            Tensor inverse = inverseDeviation(normed, epsilon);
-            normed.mulInPlace(inverse);
-            Tensor wide = gradient.to(DType.FLOAT32);
-            if (weight.trainable()) {
-                weight.accumulate(wide.mul(normed).sum(0, false));
-                bias.ifPresent(shift -> shift.accumulate(wide.sum(0, false)));
-            }
-            Tensor inner = wide.mul(weight.value());
-            Tensor along = inner.mul(normed).mean(-1, true);
-            tape.addGradient(x, inner.sub(inner.mean(-1, true)).sub(normed.mul(along)).mul(inverse).to(x.dtype()));
-        });
-    }
-
-    /** The rows minus their means, in float32. */
-    private static Tensor centred(Tensor x) {
-        return Scope.tidy(() -> {
-            Tensor wide = x.to(DType.FLOAT32);
-            return wide.sub(wide.mean(-1, true));
-        });
-    }
-
-    /** [R, 1] */
-    private static Tensor inverseDeviation(Tensor centred, double epsilon) {
-        return Scope.tidy(() -> centred.square().mean(-1, true).add(epsilon).rsqrt());
+        return recordNorm(tape, x, weight, bias, Kernels.of(x.device()).layerNorm(inputs, epsilon));
     }
 
     /** silu(gate) · up for [gate | up] = x [T, 2F] → [T, F] (arXiv 2002.05202). */

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.DecodeCache.Extension;
@@ -33,29 +34,30 @@ final class CpuKernels extends ReferenceKernels {
 
     static Tensor plain(Tensor x) { return x.isPlain() ? x : x.contiguous(); }
 
-    private static boolean inLanes(Tensor... tensors) { return Lines.VECTORS && reads(tensors); }
+    private static boolean inLanes(Tensor... tensors) { return Machine.vectors() && reads(tensors); }
+
+    /** libtorch cannot differentiate the kernels of rows. */
+    private static boolean readsRows(Tensor x) { return Lines.supports(x) && x.rank() > 0 && !x.requiresGrad(); }
+
+    private static boolean isRow(Tensor row, Tensor x) { return readsRows(row) && row.count() == x.size(-1); }
 
     @Override public Result rmsNorm(Tensor x, Tensor weight, double epsilon) {
-        if (!reads(x, weight) || !VectorNorm.supports(x)) { return super.rmsNorm(x, weight, epsilon); }
-        Tensor y = Tensors.empty(x.dtype(), x.device(), x.shape());
-        float[] inverses = NativeRows.supports(x, 1, x.dtype()) && isRow(weight, x)
-                ? NativeRows.rmsNorm(x, weight, epsilon, y)
-                : VectorNorm.forward(x, weight, epsilon, y);
-        return new Result(y, gradient -> {
-            Tensor byX = Tensors.empty(x.dtype(), x.device(), x.shape());
-            return List.of(byX, Tensors.of(VectorNorm.backward(x, inverses, weight, gradient.contiguous(), byX)));
-        });
+        return reads(x, weight)
+                ? new RowNorm(x, weight, Optional.empty(), false, epsilon).apply()
+                : super.rmsNorm(x, weight, epsilon);
+    }
+
+    @Override public Result layerNorm(List<Tensor> inputs, double epsilon) {
+        return reads(inputs.toArray(Tensor[]::new))
+                ? new RowNorm(inputs.getFirst(), inputs.get(1),
+                        inputs.size() > 2 ? Optional.of(inputs.get(2)) : Optional.empty(), true, epsilon).apply()
+                : super.layerNorm(inputs, epsilon);
     }
 
     @Override public Attention attention(Attention.Plan plan) {
-        if (!plan.isStrictlyCausal() || !reads(plan.dtype()) || !plan.shape().scores().linear()) {
-            return super.attention(plan);
-        }
-        return NativeAttention.supports(plan) ? new NativeAttention(plan) : new CpuAttention(plan);
-    }
-
-    @Override public Attention inferenceAttention(Attention.Plan plan) {
-        return EncoderAttention.supports(plan) ? new EncoderAttention(plan) : attention(plan);
+        if (!reads(plan.dtype()) || !plan.shape().scores().linear()) { return super.attention(plan); }
+        if (NativeAttention.supports(plan)) { return new NativeAttention(plan); }
+        return plan.isStrictlyCausal() ? new CpuAttention(plan) : super.attention(plan);
     }
 
     @Override public Optional<DecodeAttention> extensionAttention(KvCache cache, List<Extension> extensions,
@@ -65,47 +67,32 @@ final class CpuKernels extends ReferenceKernels {
         }
         StepRows rows = StepRows.of(cache, extensions);
         return Optional.of((qkv, layer) -> VectorStepAttention.extend(plain(qkv), cache.kept(layer, 0, rows),
-                cache.shape(), rotation, NativeKernels.isLoaded()));
-    }
-
-    @Override
-    public Optional<Tensor> layerNormValue(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
-        return NativeRows.supports(x, 1) && isRow(weight, x) && bias.stream().allMatch(row -> isRow(row, x))
-                ? Optional.of(NativeRows.layerNorm(x, weight, bias, epsilon))
-                : Optional.empty();
-    }
-
-    private static boolean isRow(Tensor row, Tensor x) {
-        return NativeRows.supports(row, 1, x.dtype()) && row.count() == x.size(-1);
+                cache.shape(), rotation));
     }
 
     @Override public Tensor add(Tensor x, Tensor other) {
-        return NativeRows.supports(x, 1) && NativeRows.supports(other, 1) && Arrays.equals(x.shape(), other.shape())
-                ? NativeRows.add(x, other)
-                : x.add(other);
+        return x.dtype() == DType.FLOAT32 && other.dtype() == DType.FLOAT32 && readsRows(x) && readsRows(other)
+                && Arrays.equals(x.shape(), other.shape()) ? RowKernels.add(x, other) : x.add(other);
     }
 
     @Override public void addBias(Tensor y, Tensor bias) {
-        if (NativeRows.supports(y, 1) && isRow(bias, y)) {
-            NativeRows.addRow(y, bias);
+        if (y.dtype() == DType.FLOAT32 && readsRows(y) && isRow(bias, y)) {
+            RowKernels.addRow(y, bias);
         } else {
             y.addInPlace(bias);
         }
     }
 
-    @Override
-    public Tensor gelu(Tensor x) { return NativeRows.supports(x, 1) ? NativeRows.gelu(x) : super.gelu(x); }
-
-    @Override public Result swiglu(Tensor gateUp) {
-        return NativeRows.supports(gateUp, 2, DType.BFLOAT16) ? NativeRows.narrowSwiglu(gateUp) : super.swiglu(gateUp);
+    @Override public Tensor gelu(Tensor x) {
+        return x.dtype() == DType.FLOAT32 && readsRows(x) ? RowKernels.gelu(x) : super.gelu(x);
     }
 
-    @Override Tensor swigluValue(Tensor gateUp) {
-        return NativeRows.supports(gateUp, 2) ? NativeRows.swiglu(gateUp) : super.swigluValue(gateUp);
+    @Override public Result swiglu(Tensor gateUp) {
+        return readsRows(gateUp) ? RowKernels.swiglu(gateUp) : super.swiglu(gateUp);
     }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
-        return reads(dtype) && StepTiles.supports(dtype, shape) && shape.scores().linear()
+        return reads(dtype) && StepTiles.supports(shape)
                 ? new KvCache(shape, slots, capacity, before, dtype, Device.CPU, KvCache.TILE)
                 : super.cache(shape, slots, capacity, before, dtype);
     }
@@ -116,7 +103,7 @@ final class CpuKernels extends ReferenceKernels {
         if (!cache.separate()) { return super.decodeAttention(cache, first, rows, rotation, newest); }
         StepRows stepRows = StepRows.of(cache, first, rows);
         return (qkv, layer) -> VectorStepAttention.apply(plain(qkv), cache.kept(layer, first, stepRows),
-                cache.shape(), rotation, NativeKernels.isLoaded());
+                cache.shape(), rotation);
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {
@@ -164,7 +151,7 @@ final class CpuKernels extends ReferenceKernels {
      * bfloat16 weight.
      */
     @Override public void adamW(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale) {
-        if (!Lines.VECTORS) {
+        if (!Machine.vectors()) {
             super.adamW(parts, rule, gradientScale);
             return;
         }
@@ -191,7 +178,7 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public double sumOfSquares(List<Tensor> tensors) {
-        return Lines.VECTORS
+        return Machine.vectors()
                 ? VectorOptim.sumOfSquares(tensors.stream().filter(CpuKernels::reads).toList())
                         + super.sumOfSquares(tensors.stream().filter(tensor -> !reads(tensor)).toList())
                 : super.sumOfSquares(tensors);
@@ -199,7 +186,7 @@ final class CpuKernels extends ReferenceKernels {
 
     @Override public boolean vectorised(Tensor tensor) { return inLanes(tensor); }
 
-    @Override public boolean multipliesPacked() { return Lines.VECTORS || NativeKernels.isLoaded(); }
+    @Override public boolean multipliesPacked() { return Machine.vectors() || NativeKernels.isLoaded(); }
 
     @Override public int workers() { return Engine.threads(); }
 }

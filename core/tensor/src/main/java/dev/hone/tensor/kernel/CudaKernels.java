@@ -41,12 +41,6 @@ final class CudaKernels extends ReferenceKernels {
                 given -> Native.rmsNorm(given.getFirst(), given.getLast(), epsilon));
     }
 
-    @Override public Optional<Result> fusedLayerNorm(List<Tensor> inputs, double epsilon) {
-        if (!paths.contains(FastPath.FUSED_NORMS)) { return Optional.empty(); }
-        return Optional.of(Result.of(false, inputs,
-                given -> Native.layerNorm(given.get(0), given.get(1), given.stream().skip(2).findFirst(), epsilon)));
-    }
-
     @Override public boolean replays() { return paths.contains(FastPath.DECODE_GRAPHS); }
 
     @Override

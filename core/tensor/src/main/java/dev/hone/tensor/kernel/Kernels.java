@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.FastPath;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -40,7 +41,7 @@ public interface Kernels {
      */
     static Nf4Matrix nf4(Tensor values, int block, boolean nested, Device device) {
         return Nf4Matrix.quantise(values, block, nested, device,
-                Lines.VECTORS ? VectorNf4::encode : Nf4Matrix::encode);
+                Machine.vectors() ? VectorNf4::encode : Nf4Matrix::encode);
     }
 
     /**
@@ -86,11 +87,11 @@ public interface Kernels {
     Result rmsNorm(Tensor x, Tensor weight, double epsilon);
 
     /**
-     * Layer norm over the last axis in one op; empty if plain ops are used.
+     * Layer norm over the last axis.
      *
      * @param inputs x [R, D], the weight [D], and the bias [D] if there is one
      */
-    default Optional<Result> fusedLayerNorm(List<Tensor> inputs, double epsilon) { return Optional.empty(); }
+    Result layerNorm(List<Tensor> inputs, double epsilon);
 
     /** Returns whether decode steps are replayed as CUDA graphs. */
     default boolean replays() { return false; }
@@ -130,20 +131,12 @@ public interface Kernels {
     /** Creates the attention of packed sequences. */
     Attention attention(Attention.Plan plan);
 
-    /** As {@link #attention}, for a pass without backward. */
-    default Attention inferenceAttention(Attention.Plan plan) { return attention(plan); }
-
     /**
      * Creates the attention of the last tokens of some slots, which the cache already counts. It gives the results of
      * decoding them one by one. Empty if {@link #attention} is faster.
      */
     default Optional<DecodeAttention> extensionAttention(KvCache cache, List<DecodeCache.Extension> extensions,
             Optional<Rotation> rotation) {
-        return Optional.empty();
-    }
-
-    /** The value of a layer norm in one op; empty if the device has none for these inputs. */
-    default Optional<Tensor> layerNormValue(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
         return Optional.empty();
     }
 

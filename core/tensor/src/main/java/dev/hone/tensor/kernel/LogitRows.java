@@ -52,14 +52,13 @@ public final class LogitRows {
 
     /** Returns the softmax weights of a row at a temperature above 0. */
     public static Weights weigh(float[] scores, double temperature) {
-        Lines lines = Lines.here();
-        float max = lines.max(scores, 0, scores.length);
+        float max = Lines.max(scores, 0, scores.length);
         float[] weights = new float[scores.length];
+        Lines.exponentials(scores, weights, 0, scores.length, max, (float) (1 / temperature));
         double[] sums = new double[Math.ceilDiv(scores.length, BLOCK)];
         double total = 0;
         for (int block = 0; block < sums.length; block++) {
-            int end = Math.min(scores.length, (block + 1) * BLOCK);
-            sums[block] = lines.weigh(scores, weights, block * BLOCK, end, max, (float) (1 / temperature));
+            sums[block] = Lines.sum(weights, block * BLOCK, Math.min(scores.length, (block + 1) * BLOCK));
             total += sums[block];
         }
         return new Weights(weights, sums, max, total);

@@ -6,12 +6,12 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.natives.CausalKernels;
+import dev.hone.tensor.natives.AttentionKernels;
 import dev.hone.tensor.natives.NativeKernels;
 
 /**
- * Causal {@link Attention} in {@link CausalKernels}. {@link CpuAttention} calls dozens of ops for each sequence, which
- * takes longer than the arithmetic of a short one. The kernels compute in float32. Backward needs only qkv,
+ * {@link Attention} in {@link AttentionKernels}, without padding. In libtorch, each sequence needs dozens of ops, which take
+ * longer than the arithmetic of a short one. The kernels compute in float32. Backward needs only qkv,
  * and widens it again.
  */
 final class NativeAttention implements Attention {
@@ -25,7 +25,7 @@ final class NativeAttention implements Attention {
     private final Plan plan;
     private final Optional<Rotation> rotation;
     private final AttentionShape shape;
-    private final CausalKernels.Sequences sequences;
+    private final AttentionKernels.Sequences sequences;
 
     NativeAttention(Plan plan) {
         this.plan = plan;
@@ -38,13 +38,13 @@ final class NativeAttention implements Attention {
         }
         int[] keyRows = IntStream.range(0, plan.sequences()).flatMap(plan::keys).toArray();
         for (int row : keyRows) { Objects.checkIndex(row, plan.tokens()); }
-        this.sequences = new CausalKernels.Sequences(plan.starts(), keyStarts, keyRows);
+        this.sequences = new AttentionKernels.Sequences(plan.starts(), keyStarts, keyRows);
     }
 
-    /** Whether the kernels can replace {@link CpuAttention} for a plan. */
+    /** Whether the kernels suit a plan. */
     static boolean supports(Plan plan) {
         return NativeKernels.isLoaded() && plan.dropout() == 0 && plan.learned() == 0
-                && plan.tokens() > 0
+                && plan.tokens() > 0 && plan.later().length == 0
                 && ParallelFor.threads() <= MOST_THREADS * plan.sequences() * plan.shape().keyHeads()
                 && IntStream.range(0, plan.sequences()).allMatch(n -> plan.ahead(n) + plan.length(n) <= MOST_KEYS)
                 && plan.rotation().stream().allMatch(rotation -> 2 * rotation.pairs() <= plan.shape().size()
@@ -57,33 +57,37 @@ final class NativeAttention implements Attention {
                 && tensor.size(1) == columns;
     }
 
-    /** A new handle of a matrix with a row for each token, so the caller may close its own. */
+    /** The rows of all tokens in float32. */
     private Tensor checked(Tensor rows, long columns) {
-        Tensor matrix = rows.narrow(0, 0, plan.tokens()).contiguous();
+        Tensor matrix = rows.size(0) > plan.tokens() || !rows.isPlain()
+                ? rows.narrow(0, 0, plan.tokens()).contiguous()
+                : rows;
         if (!isMatrix(matrix, plan.tokens(), columns)) {
             throw new IllegalArgumentException(
                     "attention of " + rows.describe() + ": expected " + columns
                             + " columns in float32 or bfloat16 on the CPU");
         }
-        return matrix;
+        return as(DType.FLOAT32, matrix);
     }
 
     @Override public Kernels.Result attend(Tensor rows, Call call) {
-        Tensor qkv = checked(rows, shape.width());
-        return new Kernels.Result(Scope.tidy(() -> forward(qkv.to(DType.FLOAT32), call.layer()).to(qkv.dtype())),
-                gradient -> List.of(Scope.tidy(() -> backward(qkv.to(DType.FLOAT32), call.layer(),
-                        checked(gradient, shape.attended().count()).to(DType.FLOAT32)).to(qkv.dtype()))));
+        Tensor qkv = call.keeps() ? rows.detach() : rows; // the caller may close its handle
+        return new Kernels.Result(Scope.tidy(() -> as(qkv.dtype(), forward(checked(qkv, shape.width()), call.layer()))),
+                gradient -> List.of(Scope.tidy(() -> as(qkv.dtype(), backward(checked(qkv, shape.width()),
+                        call.layer(), checked(gradient, shape.attended().count()))))));
     }
+
+    private static Tensor as(DType type, Tensor rows) { return rows.dtype() == type ? rows : rows.to(type); }
 
     private Tensor forward(Tensor qkv, int layer) {
         Tensor out = Tensors.empty(DType.FLOAT32, qkv.device(), plan.tokens(), shape.attended().count());
         try (Arena arena = Arena.ofConfined()) {
-            CausalKernels kernels = kernels(arena, qkv, layer);
+            AttentionKernels kernels = kernels(arena, qkv, layer);
             Optional<Tensor> seen = plan.slots().map(_ -> keysAndValues(qkv));
             long outAddress = address(out);
             long seenAddress = seen.map(NativeAttention::address).orElse(0L);
             int pieces = pieces();
-            ParallelFor.each(pieces, piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
+            ParallelFor.forRows(plan.tokens(), pieces, piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
             plan.slots().ifPresent(slots -> fill(slots, layer, seen.orElseThrow()));
         }
         return out;
@@ -92,7 +96,7 @@ final class NativeAttention implements Attention {
     private Tensor backward(Tensor qkv, int layer, Tensor gradient) {
         Tensor result = Tensors.zeros(DType.FLOAT32, gradient.device(), plan.tokens(), shape.width());
         try (Arena arena = Arena.ofConfined()) {
-            CausalKernels kernels = kernels(arena, qkv, layer);
+            AttentionKernels kernels = kernels(arena, qkv, layer);
             long byOut = address(gradient);
             long bySeen = address(keysAndValues(gradient));
             long byQkv = address(result);
@@ -112,16 +116,16 @@ final class NativeAttention implements Attention {
         });
     }
 
-    private CausalKernels kernels(Arena arena, Tensor qkv, int layer) {
-        var heads = new CausalKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), place(shape.queries()),
-                place(shape.keys()), place(shape.values()), shape.windows().get(layer), shape.scale());
-        CausalKernels.Angles angles = rotation.map(given -> new CausalKernels.Angles(address(given.cosines()),
-                address(given.sines()), given.pairs(), given.adjacent())).orElse(CausalKernels.Angles.NONE);
-        return new CausalKernels(arena, address(qkv), heads, angles, sequences);
+    private AttentionKernels kernels(Arena arena, Tensor qkv, int layer) {
+        var heads = new AttentionKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), place(shape.queries()),
+                place(shape.keys()), place(shape.values()), shape.windows().get(layer), plan.causal(), shape.scale());
+        AttentionKernels.Angles angles = rotation.map(given -> new AttentionKernels.Angles(address(given.cosines()),
+                address(given.sines()), given.pairs(), given.adjacent())).orElse(AttentionKernels.Angles.NONE);
+        return new AttentionKernels(arena, address(qkv), heads, angles, sequences);
     }
 
-    private CausalKernels.Place place(AttentionShape.Columns columns) {
-        return new CausalKernels.Place(columns.first(),
+    private AttentionKernels.Place place(AttentionShape.Columns columns) {
+        return new AttentionKernels.Place(columns.first(),
                 columns.runs() > 1 ? columns.step() : columns.width() / shape.keyHeads());
     }
 

@@ -54,20 +54,21 @@ class ReferenceKernels implements Kernels {
         });
     }
 
+    @Override public Result layerNorm(List<Tensor> inputs, double epsilon) {
+        return Result.of(false, inputs,
+                given -> Native.layerNorm(given.get(0), given.get(1), given.stream().skip(2).findFirst(), epsilon));
+    }
+
     @Override public Tensor gelu(Tensor x) { return Tensor.wrap(torch.gelu(x.raw(), "none")); }
 
-    Tensor swigluValue(Tensor gateUp) {
+    @Override public Result swiglu(Tensor gateUp) {
         long width = gateUp.size(1) / 2;
-        return Scope.tidy(() -> {
+        Tensor y = Scope.tidy(() -> {
             Tensor active = gateUp.narrow(1, 0, width).silu();
             active.mulInPlace(gateUp.narrow(1, width, width));
             return active;
         });
-    }
-
-    @Override public Result swiglu(Tensor gateUp) {
-        long width = gateUp.size(1) / 2;
-        return new Result(swigluValue(gateUp), gradient -> {
+        return new Result(y, gradient -> {
             Tensor gate = gateUp.narrow(1, 0, width);
             Tensor whole = Tensors.empty(gateUp.dtype(), gateUp.device(), gateUp.shape());
             whole.narrow(1, width, width).copyFrom(gate.silu().mul(gradient));

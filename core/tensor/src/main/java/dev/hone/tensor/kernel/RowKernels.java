@@ -1,110 +1,150 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
-import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.natives.LayerKernels;
-import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.tensor.kernel.Vectors.Reader;
+import dev.hone.tensor.kernel.Vectors.Writer;
 
-/** Sums, norms and activations in {@link LayerKernels}. For a few rows, libtorch's ops would mostly wait for their threads. */
-final class NativeRows {
-    /** The numbers of the result that a thread computes at once. */
+/**
+ * Sums and activations, which read each row once and round only their results. For a few rows, libtorch's ops would mostly
+ * wait for their threads.
+ */
+final class RowKernels {
+    /** The numbers of the result that a thread computes at once, at least. */
     private static final int PIECE = 8192;
+    /** The most pieces for each thread. Each piece allocates its buffers. */
+    private static final int PIECES = 8;
 
-    private NativeRows() {}
+    private RowKernels() {}
 
-    /**
-     * Whether the kernels can read a tensor whose rows consist of this number of equally wide parts. libtorch cannot
-     * differentiate them.
-     */
-    static boolean supports(Tensor x, int parts) { return supports(x, parts, DType.FLOAT32); }
-
-    static boolean supports(Tensor x, int parts, DType dtype) {
-        return NativeKernels.isLoaded() && x.dtype() == dtype && x.rank() > 0 && Lines.supports(x)
-                && !x.requiresGrad()
-                && x.size(-1) % ((long) parts * NativeKernels.lanes()) == 0;
+    /** Computes one row of a result, and can keep buffers for the next. */
+    interface Kernel {
+        /** @param start index of the row's first number in the result */
+        void row(long start, float[] result);
     }
 
-    static Tensor swiglu(Tensor gateUp) {
-        return map(gateUp, Tensors.empty(DType.FLOAT32, gateUp.device(), gateUp.size(0), gateUp.size(1) / 2),
-                LayerKernels::swiglu);
-    }
-
-    /** SwiGLU and its gradient in bfloat16. They round only their results. */
-    static Kernels.Result narrowSwiglu(Tensor gateUp) {
-        Tensor y = Tensors.empty(DType.BFLOAT16, gateUp.device(), gateUp.size(0), gateUp.size(1) / 2);
-        return new Kernels.Result(map(gateUp, y, LayerKernels::narrowSwiglu), gradient -> {
-            long x = gateUp.memory().address();
-            long byY = gradient.to(DType.BFLOAT16).expand(gateUp.size(0), gateUp.size(1) / 2).contiguous().memory()
-                    .address();
-            return List.of(map(gateUp, like(gateUp), (from, to, rows, width) -> LayerKernels
-                    .narrowSwigluGradient(from, to, rows, width / 2, byY + (from - x) / 2)));
+    /** Writes all rows of y. Each piece of the work has its own kernel. */
+    static Tensor fill(Tensor y, Supplier<Kernel> kernels) {
+        int width = width(y);
+        long rows = y.count() / width;
+        int pieces = y.count() <= PIECE
+                ? 1
+                : Math.clamp(Math.min(rows, y.count() / PIECE + 1), 1, PIECES * ParallelFor.threads());
+        Writer out = Writer.of(y);
+        ParallelFor.forRows(rows, pieces, piece -> {
+            Kernel kernel = kernels.get();
+            float[] line = new float[width];
+            for (long row = piece * rows / pieces; row < (piece + 1) * rows / pieces; row++) {
+                kernel.row(row * width, line);
+                out.row(row * width, line, width);
+            }
         });
+        return y;
     }
+
+    static int width(Tensor x) { return Math.toIntExact(x.size(-1)); }
+
+    static Tensor like(Tensor x) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
 
     /** Adds one row to each row of x. */
     static void addRow(Tensor x, Tensor row) {
-        long other = row.memory().address();
-        map(x, x, (from, to, rows, width) -> LayerKernels.add(from, to, rows, width, other, 0));
+        Reader in = Reader.of(x);
+        float[] other = row.toFloats();
+        fill(x, () -> (start, line) -> {
+            in.row(start, line, line.length);
+            Lines.add(line, other);
+        });
     }
 
     /** x + other, for tensors of one shape. */
     static Tensor add(Tensor x, Tensor other) {
-        long distance = other.memory().address() - x.memory().address();
-        return map(x, like(x),
-                (from, to, rows, width) -> LayerKernels.add(from, to, rows, width, from + distance, width));
+        Reader left = Reader.of(x);
+        Reader right = Reader.of(other);
+        int width = width(x);
+        return fill(like(x), () -> {
+            float[] added = new float[width];
+            return (start, line) -> {
+                left.row(start, line, width);
+                right.row(start, added, width);
+                Lines.add(line, added);
+            };
+        });
     }
 
-    static Tensor gelu(Tensor x) { return map(x, like(x), LayerKernels::gelu); }
+    static Tensor gelu(Tensor x) {
+        Reader in = Reader.of(x);
+        int width = width(x);
+        return fill(like(x), () -> {
+            float[] bell = new float[width];
+            return (start, line) -> {
+                in.row(start, line, width);
+                square(line, bell);
+                Lines.exponentials(bell, bell, 0, width, 0, -0.5f);
+                gelu(line, bell);
+            };
+        });
+    }
 
-    /** As {@link VectorNorm#forward}. */
-    static float[] rmsNorm(Tensor x, Tensor weight, double epsilon, Tensor y) {
-        long first = x.memory().address();
-        long factors = weight.memory().address();
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment inverses = arena.allocate(ValueLayout.JAVA_FLOAT, x.count() / x.size(-1));
-            long address = inverses.address();
-            DType type = x.dtype();
-            map(x, y, (from, to, rows, width) -> {
-                long own = address + (from - first) / (width * type.bytes()) * Float.BYTES;
-                if (type == DType.BFLOAT16) {
-                    LayerKernels.narrowRmsNorm(from, to, rows, width, factors, own, (float) epsilon);
-                } else {
-                    LayerKernels.rmsNorm(from, to, rows, width, factors, own, (float) epsilon);
-                }
-            });
-            return inverses.toArray(ValueLayout.JAVA_FLOAT);
+    private static void square(float[] x, float[] y) { for (int i = 0; i < x.length; i++) { y[i] = x[i] * x[i]; } }
+
+    /**
+     * x·Φ(x) = max(x, 0) − |x|·Φ(−|x|). Φ follows Abramowitz and Stegun, 7.1.26, whose error is below 1.5e-7.
+     *
+     * @param bell e^(−x²/2)
+     */
+    private static void gelu(float[] x, float[] bell) {
+        for (int i = 0; i < x.length; i++) {
+            float size = Math.abs(x[i]);
+            float t = 1 / (size * (0.3275911f * 0.70710678f) + 1);
+            float p = (((1.061405429f * t - 1.453152027f) * t + 1.421413741f) * t - 0.284496736f) * t + 0.254829592f;
+            x[i] = (x[i] + size - size * (p * t * bell[i])) * 0.5f;
         }
     }
 
-    static Tensor layerNorm(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
-        long factors = weight.memory().address();
-        long shifts = bias.map(given -> given.memory().address()).orElse(0L);
-        return map(x, like(x), (from, to, rows, width) -> LayerKernels.layerNorm(from, to, rows, width, factors, shifts,
-                (float) epsilon));
-    }
-
-    private static Tensor like(Tensor x) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
-
-    private interface Kernel {
-        void run(long x, long y, long rows, long width);
-    }
-
-    private static Tensor map(Tensor x, Tensor y, Kernel kernel) {
-        long inputs = x.size(-1);
-        long width = y.size(-1);
-        long rows = y.count() / width;
-        long step = Math.ceilDiv(PIECE, width);
-        long from = x.memory().address();
-        long to = y.memory().address();
-        long bytes = x.dtype().bytes();
-        ParallelFor.forRows(rows, Math.toIntExact(Math.ceilDiv(rows, step)), piece -> {
-            long first = piece * step;
-            kernel.run(from + first * inputs * bytes, to + first * width * bytes,
-                    Math.min(step, rows - first), width);
+    static Kernels.Result swiglu(Tensor gateUp) {
+        int width = width(gateUp) / 2;
+        Reader in = Reader.of(gateUp);
+        Tensor y = fill(Tensors.empty(gateUp.dtype(), gateUp.device(), gateUp.size(0), width), () -> {
+            Gates gates = new Gates(in, width);
+            return (start, line) -> gates.read(2 * start).value(line);
         });
-        return y;
+        return new Kernels.Result(y, gradient -> {
+            Reader again = Reader.of(gateUp);
+            Reader byY = Reader.of(gradient.to(gateUp.dtype()).expand(gateUp.size(0), width).contiguous());
+            return List.of(fill(like(gateUp), () -> {
+                Gates gates = new Gates(again, width);
+                return (start, line) -> {
+                    byY.row(start / 2, line, width);
+                    gates.read(start).gradient(line);
+                };
+            }));
+        });
+    }
+
+    /** One row [gate | up] of SwiGLU. @param falling e^−gate */
+    private record Gates(Reader in, float[] gate, float[] up, float[] falling) {
+        Gates(Reader in, int width) { this(in, new float[width], new float[width], new float[width]); }
+
+        Gates read(long start) {
+            in.row(start, gate, gate.length);
+            in.row(start + gate.length, up, up.length);
+            Lines.exponentials(gate, falling, 0, gate.length, 0, -1);
+            return this;
+        }
+
+        void value(float[] y) { for (int i = 0; i < y.length; i++) { y[i] = gate[i] / (1 + falling[i]) * up[i]; } }
+
+        /** @param line begins with the gradient of the value, and receives that of the row */
+        void gradient(float[] line) {
+            for (int i = 0; i < gate.length; i++) {
+                float sigmoid = 1 / (1 + falling[i]);
+                float by = line[i] * sigmoid;
+                line[i] = by * up[i] * (1 + gate[i] * (1 - sigmoid));
+                up[i] = by * gate[i];
+            }
+            System.arraycopy(up, 0, line, gate.length, up.length);
+        }
     }
 }

@@ -130,7 +130,7 @@ final class VectorHeads {
                 if (adjacent) {
                     turnAdjacent(from, to, start);
                 } else {
-                    Lines.here().turn(from, to, start, cosines, sines);
+                    Lines.turn(from, to, start, cosines, sines);
                 }
                 scale(from, to, start + 2 * half, start + size, factor);
             }

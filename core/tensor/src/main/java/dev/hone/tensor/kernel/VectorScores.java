@@ -64,8 +64,8 @@ final class VectorScores {
 
     private static void read(float[] scores, int wanted, Readings all, int row) {
         int width = scores.length;
-        float max = Lines.here().max(scores, 0, width);
-        Lines.Sums sums = Lines.here().sums(scores, max);
+        float max = Lines.max(scores, 0, width);
+        Lines.Sums sums = Lines.sums(scores, max);
         float log = (float) Math.log(sums.mass());
         float target = scores[wanted];
         all.normalisers()[row] = max + log;
@@ -95,7 +95,7 @@ final class VectorScores {
                 reader.row((long) row * width, line, width);
                 float p = (float) Math.exp(line[(int) targets[row]] - normalisers[row]);
                 boolean plain = by.byEntropy().length == 0;
-                Lines.here().spread(line, new Lines.Shape(normalisers[row], -(target + mean), mean / width,
+                Lines.spread(line, new Lines.Shape(normalisers[row], -(target + mean), mean / width,
                         plain ? 0 : by.byEntropy()[row], plain ? 0 : by.entropies()[row]));
                 if (plain) {
                     line[(int) targets[row]] = target - (target + mean) * p + mean / width;

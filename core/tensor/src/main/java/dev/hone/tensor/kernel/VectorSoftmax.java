@@ -60,9 +60,8 @@ final class VectorSoftmax {
     }
 
     static void softmax(float[] line, int begin, int end) {
-        float max = Lines.here().max(line, begin, end);
-        float share = 1 / Lines.here().exponentials(line, line, begin, end, max, 1);
-        for (int i = begin; i < end; i++) { line[i] *= share; }
+        Lines.exponentials(line, line, begin, end, Lines.max(line, begin, end), 1);
+        Lines.scale(line, begin, end, 1 / Lines.sum(line, begin, end), 0);
     }
 
     /** Returns a function that reads rows of logits [N, V], for {@link LogitRows}. */
@@ -93,7 +92,7 @@ final class VectorSoftmax {
                     int end = sight.end(query);
                     byWeights.row(start + begin, line, begin, end - begin);
                     shares.row(start + begin, share, begin, end - begin);
-                    Lines.here().softmaxGradient(line, share, begin, end);
+                    Lines.softmaxGradient(line, share, begin, end);
                 }
                 out.row(start, line, line.length);
             }

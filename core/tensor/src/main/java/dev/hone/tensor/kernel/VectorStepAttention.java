@@ -26,22 +26,19 @@ final class VectorStepAttention {
     private final Writer newKeys;
     private final Writer newValues;
     private final Writer out;
-    private final boolean inC;
 
     private final VectorHeads.Turning turning;
     private final float[] values;
     private final float[] turned;
     private final float[] result;
 
-    private VectorStepAttention(Kept kept, AttentionShape shape, VectorHeads.Turning turning, Writer out,
-            boolean inC) {
+    private VectorStepAttention(Kept kept, AttentionShape shape, VectorHeads.Turning turning, Writer out) {
         this.kept = kept;
         this.shape = shape;
         this.room = kept.room();
         this.newKeys = new Writer(kept.keys(), kept.narrow());
         this.newValues = new Writer(kept.values(), kept.narrow());
         this.out = out;
-        this.inC = inC;
 
         this.turning = turning;
         this.values = new float[shape.keyHeads() * shape.size()];
@@ -119,20 +116,16 @@ final class VectorStepAttention {
         int holder(int row, int end) { return end <= shared[row] ? leaders[row] : slots[row][0]; }
     }
 
-    /**
-     * Rows after the last live slot get zeros.
-     *
-     * @param inC whether to use {@link NativeKernels}
-     */
-    static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
+    /** Rows after the last live slot get zeros. */
+    static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn) {
         int rows = Math.toIntExact(qkv.size(0));
-        if (rows == 1) { return extend(qkv, kept, shape, turn, inC); }
+        if (rows == 1) { return extend(qkv, kept, shape, turn); }
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), rows, (long) shape.heads() * shape.size());
         int threads = ParallelFor.threads();
         int parts = threads == 1 ? 1 : Math.min(rows, PARTS * threads);
         int[] order = kept.rows().order();
         Reader in = Reader.of(qkv);
-        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
+        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out);
         ParallelFor.forRows(rows, parts, part -> {
             Group group = attentions.get().new Group();
             for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
@@ -143,11 +136,11 @@ final class VectorStepAttention {
     }
 
     /** As {@link #apply}, for rows that can follow each other in a slot. Threads share few sequences by their heads. */
-    static Tensor extend(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
+    static Tensor extend(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn) {
         int count = Math.toIntExact(qkv.size(0));
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), count, (long) shape.heads() * shape.size());
         Reader in = Reader.of(qkv);
-        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
+        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out);
         int[] starts = kept.rows().starts();
         if (starts.length > ParallelFor.threads()) {
             ParallelFor.forRows(count, starts.length, sequence -> {
@@ -171,10 +164,10 @@ final class VectorStepAttention {
     }
 
     private static Supplier<VectorStepAttention> attentions(Kept kept, AttentionShape shape, Optional<Rotation> turn,
-            Tensor out, boolean inC) {
+            Tensor out) {
         Writer writer = Writer.of(out);
         VectorHeads.Turning turning = new VectorHeads.Turning(shape.size(), turn, 1, 1);
-        return () -> new VectorStepAttention(kept, shape, turning.copy(), writer, inC);
+        return () -> new VectorStepAttention(kept, shape, turning.copy(), writer);
     }
 
     /**
@@ -212,7 +205,7 @@ final class VectorStepAttention {
 
     /** Computes the queries of one key head. It has the working memory of one thread. */
     private final class Group {
-        private final StepTiles tiles = StepTiles.of(kept, shape, inC);
+        private final StepTiles tiles = new StepTiles(kept, shape);
         private final float[] queries = new float[shape.group() * shape.size()];
         private final float[] scores = new float[shape.group() * room];
 

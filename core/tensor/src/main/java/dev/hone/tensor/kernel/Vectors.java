@@ -35,7 +35,7 @@ public final class Vectors {
         /** Writes {@code width} numbers of a row, from {@code offset} on. */
         public void row(long start, float[] from, int offset, int width) {
             if (narrow) {
-                Lines.here().narrow(from, offset, memory, start, width);
+                Lines.narrow(from, offset, memory, start, width);
             } else {
                 MemorySegment.copy(from, offset, memory, ValueLayout.JAVA_FLOAT_UNALIGNED, start * Float.BYTES, width);
             }
@@ -65,7 +65,7 @@ public final class Vectors {
         /** Reads {@code width} numbers into a row, from {@code offset} on. */
         public void row(long start, float[] into, int offset, int width) {
             if (narrow) {
-                Lines.here().widen(memory, start, into, offset, width);
+                Lines.widen(memory, start, into, offset, width);
             } else {
                 MemorySegment.copy(memory, ValueLayout.JAVA_FLOAT_UNALIGNED, start * Float.BYTES, into, offset, width);
             }
@@ -116,8 +116,6 @@ public final class Vectors {
     public static FloatVector larger(FloatVector left, FloatVector right) {
         return left.blend(right, right.compare(VectorOperators.GT, left));
     }
-
-    public static float max(FloatVector lanes) { return lanes.reduceLanes(VectorOperators.MAX); }
 
     /**
      * Returns e^x within 2 units in the last place for x up to 88, and 0 below -87. The lanewise EXP of the API can

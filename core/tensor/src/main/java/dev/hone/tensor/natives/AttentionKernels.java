@@ -3,20 +3,20 @@ package dev.hone.tensor.natives;
 import module java.base;
 
 /**
- * The functions of {@code causal.c}: causal attention of packed sequences in float32. They take addresses and check no
+ * The functions of {@code attention.c}: attention of packed sequences in float32. They take addresses and check no
  * bounds, so their callers must.
  *
  * <p>A task is one key head of one sequence. A call computes the tasks {@code first}, {@code first + step} and so on.
  * Different tasks write to different places.
  */
-public final class CausalKernels {
+public final class AttentionKernels {
     /** The kernels pad keys and heads to multiples of at most this number. It is also the most lanes of a vector. */
     private static final int PADDING = 16;
     private static final int CACHE_LINE = 64;
 
-    private static final MemorySegment FORWARD = LayerKernels.find("causal_forward");
-    private static final MemorySegment BACKWARD = LayerKernels.find("causal_backward");
-    private static final MemorySegment SUM = LayerKernels.find("causal_sum");
+    private static final MemorySegment FORWARD = NativeKernels.find("attention_forward");
+    private static final MemorySegment BACKWARD = NativeKernels.find("attention_backward");
+    private static final MemorySegment SUM = NativeKernels.find("attention_sum");
 
     private final long layer;
     private final long scratchBytes;
@@ -34,9 +34,10 @@ public final class CausalKernels {
      *
      * @param group query heads for each key head
      * @param window tokens that a token attends to; 0 = all
+     * @param causal whether it attends to no later token; otherwise the window reaches equally far to both sides
      */
     public record Heads(int keyHeads, int group, int size, Place queries, Place keys, Place values, int window,
-            double scale) {}
+            boolean causal, double scale) {}
 
     /** The rotary embedding. Both tables are [T, pairs]. */
     public record Angles(long cosines, long sines, int pairs, boolean adjacent) {
@@ -55,10 +56,10 @@ public final class CausalKernels {
     }
 
     /** Describes one layer to the kernels. The description is valid until the arena is closed. */
-    public CausalKernels(Arena arena, long qkv, Heads heads, Angles angles, Sequences sequences) {
+    public AttentionKernels(Arena arena, long qkv, Heads heads, Angles angles, Sequences sequences) {
         long size = heads.size;
         layer = arena.allocateFrom(ValueLayout.JAVA_LONG, qkv, heads.keyHeads, heads.group, size, heads.window,
-                heads.queries.first, heads.queries.step, heads.keys.first, heads.keys.step,
+                heads.causal ? 1 : 0, heads.queries.first, heads.queries.step, heads.keys.first, heads.keys.step,
                 heads.values.first, heads.values.step,
                 angles.cosines, angles.sines, angles.pairs, angles.adjacent ? 1 : 0,
                 sequences.count(), copy(arena, sequences.starts), copy(arena, sequences.keyStarts),
@@ -90,13 +91,13 @@ public final class CausalKernels {
 
     /** Adds one of the 2·Hkv matrices of {@code bySeen} to its rows and columns of {@code byQkv}. */
     public void sum(int matrix, long bySeen, long byQkv) {
-        LayerKernels.call(SUM, layer, matrix, bySeen, byQkv, 0, 0, 0, 0, 0, 0);
+        MatrixKernels.call(SUM, layer, matrix, bySeen, byQkv, 0, 0, 0);
     }
 
     private void run(MemorySegment function, long first, long step, long out, long seen, long byQkv) {
         try (Arena arena = Arena.ofConfined()) {
             long scratch = arena.allocate(scratchBytes, CACHE_LINE).address();
-            LayerKernels.call(function, layer, first, step, scratch, out, seen, byQkv, 0, 0, 0);
+            MatrixKernels.call(function, layer, first, step, scratch, out, seen, byQkv);
         }
     }
 }

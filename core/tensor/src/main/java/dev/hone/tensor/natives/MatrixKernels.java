@@ -123,7 +123,8 @@ public final class MatrixKernels {
         }
     }
 
-    private static void call(MemorySegment function, long a, long b, long c, long d, long e, long f, long g) {
+    /** Also calls the functions of {@link AttentionKernels}, because linking another form would lengthen the start. */
+    static void call(MemorySegment function, long a, long b, long c, long d, long e, long f, long g) {
         try {
             CALL.invokeExact(function, a, b, c, d, e, f, g, 0L, 0L, 0L, 0L);
         } catch (Throwable failure) {

@@ -1,7 +1,6 @@
 package dev.hone.tensor.natives;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import module java.base;
@@ -12,8 +11,8 @@ import dev.hone.tensor.system.Processor;
 import jdk.incubator.vector.FloatVector;
 
 /**
- * The library that is built from {@code src/main/c}. It needs no JVM option and is optional: each function has a
- * slower counterpart in Java. The functions check no bounds, so their callers must.
+ * The library that is built from {@code src/main/c}. It needs no JVM option and is optional: without it, attention
+ * uses libtorch's ops, and packed matrices are multiplied in Java. The functions check no bounds, so their callers must.
  *
  * <p>The system property {@code hone.kernels=java} switches the library off, and the name of a variant selects it.
  */
@@ -50,7 +49,7 @@ public final class NativeKernels {
     /** The products with packed matrices; empty without the library. */
     public static Optional<MatrixKernels> matrices() { return TRIED.orElse(MATRICES); }
 
-    /** The floats in a vector. They are those of the Vector API if Hone uses it, because both kinds of kernels share rows. */
+    /** The floats in a vector. If Hone uses the Vector API, the options of the JVM limit both kinds of kernels. */
     public static int lanes() {
         if (EMULATED.equals(WANTED)) { return WIDE_LANES; }
         if (Machine.vectors()) { return VectorApi.LANES; }
@@ -122,46 +121,16 @@ public final class NativeKernels {
                 null, name);
         try {
             Files.write(file, bytes.readAllBytes());
-            SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("score", "mix", "exp", "attend", "causal_forward")
-                    .forEach(function -> library.findOrThrow("hone_" + function));
-            return library;
+            return SymbolLookup.libraryLookup(file, Arena.global());
         } finally {
             Files.delete(file);
         }
     }
 
-    /** @param arguments a letter for each: l for a long or an address, f for a float, a for an array */
-    private static MethodHandle link(String name, String arguments) {
-        MemoryLayout[] layouts = arguments.chars()
-                .mapToObj(letter -> letter == 'a' ? ADDRESS : letter == 'f' ? JAVA_FLOAT : JAVA_LONG)
-                .toArray(MemoryLayout[]::new);
-        Linker.Option[] options = arguments.contains("a")
-                ? new Linker.Option[]{Linker.Option.critical(true)}
-                : new Linker.Option[0];
-        return Linker.nativeLinker().downcallHandle(CHOICE.library.orElseThrow().findOrThrow("hone_" + name),
-                FunctionDescriptor.ofVoid(layouts), options);
-    }
+    static MemorySegment find(String name) { return CHOICE.library.orElseThrow().findOrThrow("hone_" + name); }
 
     static IllegalStateException failed(Throwable cause) {
         return new IllegalStateException("a native kernel could not be called", cause);
-    }
-
-    /** As {@code VectorLines.expInJava}. */
-    public static final class Exponentials {
-        private static final MethodHandle EXP = link("exp", "alallff");
-
-        private Exponentials() {}
-
-        public static void write(float[] scores, long from, float[] into, long to, long count, float shift,
-                float factor) {
-            try {
-                EXP.invokeExact(MemorySegment.ofArray(scores), from, MemorySegment.ofArray(into), to, count, shift,
-                        factor);
-            } catch (Throwable e) {
-                throw failed(e);
-            }
-        }
     }
 
     /**
@@ -170,22 +139,27 @@ public final class NativeKernels {
      * @param narrow whether the tiles are in bfloat16, otherwise in float32
      */
     public record Tiles(long size, long group, long room, boolean narrow) {
-        private static final MethodHandle SCORE = link("score", "lllalallll");
-        private static final MethodHandle MIX = link("mix", "lllalalllll");
+        /** Both functions have this form. The calling convention lets {@code score} ignore the last argument. */
+        private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(
+                FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG,
+                        JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                Linker.Option.critical(true));
+        private static final MemorySegment SCORE = find("score");
+        private static final MemorySegment MIX = find("mix");
 
         public void score(long keys, long tokens, float[] queries, float[] scores, long at, long next) {
-            try {
-                SCORE.invokeExact(keys, size, tokens, MemorySegment.ofArray(queries), group,
-                        MemorySegment.ofArray(scores), at, room, next, narrow ? 1L : 0L);
-            } catch (Throwable e) {
-                throw failed(e);
-            }
+            call(SCORE, keys, tokens, queries, scores, at, next, 0);
         }
 
         public void mix(long values, long tokens, float[] scores, long from, float[] results, long into, long next) {
+            call(MIX, values, tokens, scores, results, from, next, into);
+        }
+
+        private void call(MemorySegment function, long tile, long tokens, float[] in, float[] out, long at, long next,
+                long into) {
             try {
-                MIX.invokeExact(values, size, tokens, MemorySegment.ofArray(scores), group,
-                        MemorySegment.ofArray(results), from, room, into, next, narrow ? 1L : 0L);
+                CALL.invokeExact(function, tile, size, tokens, MemorySegment.ofArray(in), group,
+                        MemorySegment.ofArray(out), at, room, next, narrow ? 1L : 0L, into);
             } catch (Throwable e) {
                 throw failed(e);
             }

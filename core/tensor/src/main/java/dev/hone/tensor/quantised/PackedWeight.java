@@ -17,7 +17,7 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
     /** From this size of both axes on, a product takes much longer than threads need to meet after it. */
     private static final int WIDE = 1024;
     /** Up to this number of rows, reading and widening the weights takes much of a product's time. */
-    static final int FEW_ROWS = 64;
+    public static final int FEW_ROWS = 64;
     /** The matrix units of these processors are several times as fast as vectors, and only libtorch uses them. */
     private static final boolean AMX = Machine.instructions().contains("amx_bf16");
 

@@ -11,6 +11,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,7 +178,7 @@ class AttentionTest {
 
     @Test
     void whatARowGetsDoesNotDependOnTheRowsBesideIt() {
-        assumeTrue(Lines.VECTORS, "started without jdk.incubator.vector");
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
         AttentionShape shape = new AttentionShape(4, 2, 32, List.of(70));
         try (Scope scope = Scope.open();
                 KvCache many = filled(HERE, shape, DType.BFLOAT16, new int[]{40, 150, 3, 77, 5});

@@ -15,7 +15,7 @@ import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Compares the native attention with plain ops in float64, on random shapes and trees of sequences. */
+/** Compares the native attention with plain ops in float64, on random shapes, trees of sequences, and encoders. */
 class NativeAttentionTest {
     private static final Attention.Call CALL = new Attention.Call(0, 0, Optional.empty(), true);
     private static final AttentionShape SHAPE = new AttentionShape(6, 2, 24, List.of(0));
@@ -34,11 +34,12 @@ class NativeAttentionTest {
         AttentionShape shape = new AttentionShape(keyHeads * random.nextInt(1, seed % 5 == 0 ? 20 : 4), keyHeads, size,
                 List.of(random.nextBoolean() ? 0 : random.nextInt(1, 30)), random.nextBoolean(),
                 AttentionShape.Scores.of(size));
+        boolean causal = seed % 3 != 2;
         int[] parents = new int[random.nextInt(1, 7)];
         int[] shared = new int[parents.length];
         int[] starts = new int[parents.length + 1];
         for (int n = 0; n < parents.length; n++) {
-            int parent = random.nextInt(-1, n);
+            int parent = causal ? random.nextInt(-1, n) : -1;
             parents[n] = parent;
             shared[n] = parent < 0 ? 0 : shared[parent] + 1 + random.nextInt(starts[parent + 1] - starts[parent]);
             starts[n + 1] = starts[n] + random.nextInt(1, 40);
@@ -46,7 +47,7 @@ class NativeAttentionTest {
         Tensor cosines = random(seed, starts[parents.length], 1 + random.nextInt(size / 2)).clamp(-1, 1);
         Rotation rotation = new Rotation(cosines.to(dtype), cosines.square().neg().add(1).sqrt().to(dtype),
                 random.nextBoolean());
-        return new Attention.Plan(shape, dtype, starts, parents, shared, 0, true, 0,
+        return new Attention.Plan(shape, dtype, starts, parents, shared, 0, causal, 0,
                 seed % 4 == 3 ? Optional.empty() : Optional.of(rotation), Optional.empty());
     }
 
@@ -71,7 +72,7 @@ class NativeAttentionTest {
                 Attention.Plan exact = drawnPlan(seed, DType.FLOAT64);
                 List<Tensor> expected = results(new ReferenceKernels(Device.CPU).attention(exact), exact);
                 assertThat(NativeAttention.supports(plan)).isTrue();
-                for (Attention attention : List.of(new NativeAttention(plan), new CpuAttention(plan))) {
+                for (Attention attention : plan.causal() ? List.of(new NativeAttention(plan), new CpuAttention(plan)) : List.of(new NativeAttention(plan))) {
                     List<Tensor> found = results(attention, plan);
                     for (int i = 0; i < 2; i++) {
                         Tensor error = found.get(i).to(DType.FLOAT64).sub(expected.get(i)).abs();

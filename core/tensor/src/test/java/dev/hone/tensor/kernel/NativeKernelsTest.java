@@ -1,6 +1,7 @@
 package dev.hone.tensor.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
@@ -74,8 +75,8 @@ class NativeKernelsTest {
     }
 
     @Test
-    void attentionHasTheSameBitsAsInJava() {
-        assumeTrue(NativeKernels.isLoaded() && Lines.VECTORS, NativeKernels.choice().text());
+    void aStepAttendsAsLibtorchDoes() {
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
         Random random = new Random(1);
         for (int i = 0; i < SHAPES; i++) {
             int keyHeads = random.nextInt(1, 4);
@@ -87,15 +88,29 @@ class NativeKernelsTest {
                         .forEach(length -> read(cache, length, random));
                 cache.advance();
                 Tensor qkv = normal(random, cache.batch(), shape.width()).to(type);
-                StepRows rows = StepRows.of(cache, 0, cache.batch());
-                assertThat(attend(cache, qkv, rows, true)).as("%s", shape).isEqualTo(attend(cache, qkv, rows, false));
+                float[] found = attend(cache, qkv, StepRows.of(cache, 0, cache.batch()));
+                for (int slot = 0, width = shape.heads() * shape.size(); slot < cache.live(); slot++) {
+                    assertThat(Arrays.copyOfRange(found, slot * width, (slot + 1) * width)).as("%s", shape)
+                            .containsExactly(expected(cache, slot, qkv.select(0, slot).narrow(0, 0, width)),
+                                    within(type == DType.FLOAT32 ? 1e-5f : 1f / 64));
+                }
             }
         }
+    }
+
+    private static float[] expected(KvCache cache, int slot, Tensor queries) {
+        AttentionShape shape = cache.shape();
+        int length = cache.batchLength(slot);
+        int tokens = shape.windows().getFirst() == 0 ? length : Math.min(length, shape.windows().getFirst());
+        KeysValues seen = cache.seen(0, slot, length).part(length - tokens, tokens).each(all -> all.to(DType.FLOAT32));
+        return queries.to(DType.FLOAT32).reshape(shape.keyHeads(), shape.group(), shape.size())
+                .bmm(seen.keys().transpose(1, 2)).mul(shape.scale()).softmax(-1).bmm(seen.values()).toFloats();
     }
 
     /** Copies, removals and truncations in random order must never let a row read the tokens of another sequence. */
     @Test
     void readingASharedPromptOnceChangesNothing() {
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
         Random random = new Random(2);
         AttentionShape shape = new AttentionShape(4, 2, 16, List.of(0));
         int sharing = 0;
@@ -109,11 +124,10 @@ class NativeKernelsTest {
                     int[] liveRows = IntStream.range(0, cache.live()).toArray();
                     sharing += (int) IntStream.of(liveRows).filter(row -> rows.holder(row, KvCache.TILE) != row)
                             .count();
-                    assertThat(attend(cache, qkv, rows, NativeKernels.isLoaded())).isEqualTo(
+                    assertThat(attend(cache, qkv, rows)).isEqualTo(
                             attend(cache, qkv,
                                     new StepRows(rows.lengths(), rows.slots(), liveRows, new int[liveRows.length],
-                                            liveRows),
-                                    !Lines.VECTORS));
+                                            liveRows)));
                 }
             }
         }
@@ -143,8 +157,8 @@ class NativeKernelsTest {
                 new KeysValues(normal(random, size), normal(random, size)));
     }
 
-    private static float[] attend(KvCache cache, Tensor qkv, StepRows rows, boolean inC) {
-        return VectorStepAttention.apply(qkv, cache.kept(0, 0, rows), cache.shape(), Optional.empty(), inC).toFloats();
+    private static float[] attend(KvCache cache, Tensor qkv, StepRows rows) {
+        return VectorStepAttention.apply(qkv, cache.kept(0, 0, rows), cache.shape(), Optional.empty()).toFloats();
     }
 
     private static Tensor normal(Random random, long... shape) {

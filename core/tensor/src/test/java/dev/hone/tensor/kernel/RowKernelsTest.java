@@ -1,23 +1,20 @@
 package dev.hone.tensor.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Native;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The ops of this processor's kernels beside libtorch's, for few rows, many rows, and a width that fills no vector. */
-class NativeRowsTest {
+class RowKernelsTest {
     private static final Kernels FAST = Kernels.of(Device.CPU);
     private static final Kernels PLAIN = new ReferenceKernels(Device.CPU);
 
@@ -39,6 +36,7 @@ class NativeRowsTest {
             for (Function<Kernels, Tensor> op : List.<Function<Kernels, Tensor>>of(kernels -> kernels.gelu(x),
                     kernels -> kernels.gelu(x.mul(40)), kernels -> kernels.swiglu(x).value(),
                     kernels -> kernels.swiglu(x.mul(40)).value(), kernels -> kernels.add(x, normal(4, rows, width)),
+                    kernels -> kernels.swiglu(x).gradient().apply(normal(5, rows, width / 2)).getFirst(),
                     kernels -> kernels.rmsNorm(x, weight, 1e-6).value(),
                     kernels -> kernels.rmsNorm(x, weight, 1e-6).gradient().apply(normal(5, rows, width)).getFirst())) {
                 assertThat(error(op.apply(FAST), op.apply(PLAIN))).isLessThan(3e-6);
@@ -46,9 +44,13 @@ class NativeRowsTest {
             Tensor shifted = x.copy();
             FAST.addBias(shifted, bias);
             assertThat(error(shifted, x.add(bias))).isZero();
-            for (Optional<Tensor> shift : List.of(Optional.of(bias), Optional.<Tensor>empty())) {
-                FAST.layerNormValue(x, weight, shift, 1e-5).ifPresent(
-                        normed -> assertThat(error(normed, Native.layerNorm(x, weight, shift, 1e-5))).isLessThan(3e-6));
+            for (List<Tensor> inputs : List.of(List.of(x, weight), List.of(x.add(5), weight, bias))) {
+                Kernels.Result found = FAST.layerNorm(inputs, 1e-5);
+                Kernels.Result exact = PLAIN.layerNorm(inputs.stream().map(each -> each.to(DType.FLOAT64)).toList(), 1e-5);
+                assertThat(error(found.value(), exact.value())).isLessThan(3e-6);
+                Tensor gradient = normal(5, rows, width);
+                assertThat(found.gradient().apply(gradient)).zipSatisfy(exact.gradient().apply(gradient.to(DType.FLOAT64)),
+                        (one, other) -> assertThat(error(one, other)).isLessThan(3e-6 * Math.sqrt(rows)));
             }
         }
     }
@@ -56,7 +58,6 @@ class NativeRowsTest {
     @ParameterizedTest
     @CsvSource({"1, 32, 1", "15, 1536, 1", "300, 96, 40"})
     void narrowSwigluRoundsOnlyItsResults(long rows, long width, double factor) {
-        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
         try (Scope scope = Scope.open()) {
             Tensor x = normal(1, rows, width).mul(factor).to(DType.BFLOAT16);
             Tensor gradient = normal(2, width / 2, rows).to(DType.BFLOAT16).t();

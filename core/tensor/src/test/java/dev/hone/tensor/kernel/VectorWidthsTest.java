@@ -71,7 +71,6 @@ class VectorWidthsTest {
             SummaryGeneratingListener listener = new SummaryGeneratingListener();
             LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request();
             TESTS.forEach(name -> request.selectors(DiscoverySelectors.selectClass("dev.hone.tensor." + name)));
-            if (Machine.vectors()) { request.selectors(DiscoverySelectors.selectClass(VectorLinesTest.class)); }
             LauncherFactory.create().execute(request.build(), listener);
             listener.getSummary().printFailuresTo(new PrintWriter(System.out, true, StandardCharsets.UTF_8), 4);
             System.out.println("C kernels: " + NativeKernels.isLoaded() + ", vectors: " + Machine.vectors());

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -27,7 +28,7 @@ class VectorsTest {
 
     @Test
     void expIsTrueToTwoUnits() {
-        assumeTrue(Lines.VECTORS, "started without jdk.incubator.vector");
+        assumeTrue(Machine.vectors(), "started without jdk.incubator.vector");
         float[] xs = new float[Vectors.LANES];
         for (float x = -87; x < 88; x += 0.0137f) {
             xs[0] = x;

@@ -13,8 +13,8 @@ class KernelReferenceTest {
     @Test
     void eachKernelGivesTheResultsOfTheReference() throws IOException {
         assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
-        String source = Files.readString(Clone.path("core/tensor/src/main/c/kernels.c"))
-                + Files.readString(Clone.path("core/tensor/src/main/c/causal.c"))
+        String source = Files.readString(Clone.path("core/tensor/src/main/c/tiles.c"))
+                + Files.readString(Clone.path("core/tensor/src/main/c/attention.c"))
                 + Files.readString(Clone.path("core/tensor/src/main/c/products.c"));
         SymbolLookup library = NativeKernels.choice().library().orElseThrow(); // only one variant has narrow_direct
         assertThat(String.join(" ", compare().keySet()))
