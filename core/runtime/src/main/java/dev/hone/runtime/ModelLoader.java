@@ -14,6 +14,7 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.rollout.pick.BestOf;
+import dev.hone.runtime.classify.ScorerArithmetic;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
@@ -166,10 +167,7 @@ public final class ModelLoader {
                 "A classifier opens with the weights of its training, or rounds them to 8 bits.")
                 .require(rewardModel.isEmpty(), "best_of", candidates, "no value for a classifier").done();
         Path model = folder.get();
-        return new TextClassifier(model, () -> {
-            Device place = place();
-            return Models.reward(model, DTypeChoice.type(dtype, model, place), place, quantisation);
-        });
+        return new TextClassifier(model, () -> ScorerArithmetic.of(dtype, model, place()).open(model, quantisation));
     }
 
     /** Starts libtorch. */

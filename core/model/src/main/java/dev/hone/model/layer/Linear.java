@@ -5,6 +5,7 @@ import dev.hone.model.layer.ParameterSource.Part;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -32,6 +33,8 @@ public final class Linear {
     private Optional<PrepackedMatrix> prepacked = Optional.empty();
     /** Whether products with packed integer weights round their inputs to 16 bits. */
     private boolean rounds;
+    /** Whether large products with packed weights compute in bfloat16. */
+    private boolean narrows;
     private Optional<PackedAdapter> packedAdapter = Optional.empty();
 
     private record PackedAdapter(Adapter adapter, PackedFactors factors) {}
@@ -176,6 +179,9 @@ public final class Linear {
         }
     }
 
+    /** From now on, a packed matrix multiplies many rows in bfloat16. A few rows would not repay their conversion. */
+    public void narrowLargeProducts() { narrows = isPacked(); }
+
     /** After {@link #layOut} on a CPU: packs the active adapter. It must not change until {@link #forgetLayout}. */
     public void layOutAdapter() {
         if (!isLaidOut() || denseCopy().isPresent() || packedAdapter.isPresent()) { return; }
@@ -287,6 +293,9 @@ public final class Linear {
 
     /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
+        if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS && !ParallelFor.isInBriefPass()) {
+            return Scope.tidy(() -> product(x.to(DType.BFLOAT16)).to(DType.FLOAT32));
+        }
         Optional<PrepackedMatrix> prepacked = prepacked(x);
         if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.empty()); }
         return withPacked(packed -> rounds && packed.supports(x)

@@ -10,9 +10,9 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.DTypeChoice;
-import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
+import dev.hone.runtime.classify.ScorerArithmetic;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.EngineStart;
@@ -36,7 +36,7 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
         return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables, weights.imageProcessor()),
-                notes, () -> weights.open(settings));
+                notes, () -> weights(settings, weights, notes));
     }
 
     /** @param input the setting {@code scorer_input} */
@@ -52,7 +52,9 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         LoadedModel<RewardModel> loaded = open(settings, () -> ModelText.open(folder, chatTemplate, variables), notes,
                 () -> {
                     ScorerReading reading = ScorerReading.of(folder, chatTemplate, input);
-                    return Models.reward(weights, settings.computed(), settings.place(), format).reading(reading);
+                    ScorerArithmetic arithmetic = ScorerArithmetic.of(settings.dtype(), folder, place(settings));
+                    arithmetic.choice().notice().ifPresent(notice -> notice.sendTo(notes));
+                    return arithmetic.open(weights, format).reading(reading);
                 });
         loaded.model.report(loaded.template(), notes);
         return loaded;
@@ -64,13 +66,13 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         HubConfig.read(settings.model()); // its mistakes come before those of the tokenizer
         EngineStart.begin();
         ModelText text = fitting(settings.model(), texts.get(), notes);
-        prepare(settings, notes);
         return new LoadedModel<>(weights.get(), text);
     }
 
     /** Opens only the weights of a language model, for a caller that reads its text side on another thread. */
     public static Decoder weights(ModelSettings settings, WeightSettings weights, Consumer<String> notes) {
-        prepare(settings, notes);
+        DTypeChoice.of(settings.dtype(), settings.model(), place(settings)).notice()
+                .ifPresent(notice -> notice.sendTo(notes));
         return weights.open(settings);
     }
 
@@ -81,10 +83,10 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         return text;
     }
 
-    private static void prepare(ModelSettings settings, Consumer<String> notes) {
+    /** Starts libtorch. */
+    private static Device place(ModelSettings settings) {
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
-        DTypeChoice.of(settings.dtype(), settings.model(), settings.place()).notice()
-                .ifPresent(notice -> notice.sendTo(notes));
+        return settings.place();
     }
 
     /** The options for reading the images of rows for a model. The weights are not read. */
