@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.hub.Hub;
 import dev.hone.tensor.gguf.GgufFile;
 
 /**
@@ -25,7 +24,7 @@ public final class GgufFolder {
     public static Path of(Path path) {
         if (!GgufFile.isOne(path)) { return RwkvFolder.of(path); }
         Path first = GgufFile.parts(path).getFirst();
-        return HubFolder.derived(Files.exists(first) ? first : path, "gguf", "2", GgufFolder::extract);
+        return DerivedFolder.of(Files.exists(first) ? first : path, "gguf", "2", GgufFolder::extract);
     }
 
     private static void extract(Path file, Path made) throws IOException {
@@ -41,7 +40,7 @@ public final class GgufFolder {
     public static Optional<Path> weights(Path folder) {
         Path source = folder.resolve(SOURCE);
         try {
-            return folder.startsWith(Hub.made()) && Files.isRegularFile(source)
+            return DerivedFolder.isOne(folder) && Files.isRegularFile(source)
                     ? Optional.of(Path.of(Files.readString(source)))
                     : Optional.empty();
         } catch (IOException e) {

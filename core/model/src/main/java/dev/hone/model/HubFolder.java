@@ -1,8 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.io.WholeFolder;
-import dev.hone.hub.Hub;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -50,43 +48,6 @@ public final class HubFolder {
                     + " download or save the model again");
         }
         return shards.stream().map(folder::resolve).toList();
-    }
-
-    /**
-     * Returns a folder in the cache that is derived from a file, and writes it if it is missing. Other processes never see
-     * a partial folder.
-     *
-     * @param kind the ending of the file without its dot, and the place in the cache
-     * @param version of everything else that the content depends on
-     */
-    static Path derived(Path path, String kind, String version, Derivation derivation) {
-        try {
-            Path file = path.toAbsolutePath().normalize();
-            String state = version + " " + file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file);
-            Path cache = Hub.made().resolve(kind);
-            Path folder = cache.resolve(path.getFileName().toString().replace("." + kind, "") + "-"
-                    + UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)));
-            WholeFolder whole = new WholeFolder(folder);
-            if (whole.exists()) { return folder; }
-            Path partial = Files.createTempDirectory(Files.createDirectories(cache), ".new-");
-            try {
-                derivation.write(file, partial);
-                whole.install(partial);
-            } catch (FileSystemException e) {
-                if (!whole.exists()) { throw e; } // else another process was faster
-            } finally {
-                remove(partial);
-            }
-            return folder;
-        } catch (IOException e) {
-            throw new ModelException("cannot create a cache folder for " + path + " (" + e + "). Free some space, or"
-                    + " set HF_HOME to a writable folder", e);
-        }
-    }
-
-    /** Writes the model folder of a file. */
-    interface Derivation {
-        void write(Path file, Path folder) throws IOException;
     }
 
     /** Copies the tokenizer, the chat template and the generation defaults of one model folder into another. */

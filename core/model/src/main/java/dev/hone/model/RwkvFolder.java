@@ -70,7 +70,7 @@ final class RwkvFolder {
         ObjectNode config = config();
         Path tokenizer = tokenizer();
         String state = FORM + " " + tokenizer.getFileName() + " " + tokenizer.toFile().lastModified();
-        return HubFolder.derived(path, "pth", state, (source, folder) -> {
+        return DerivedFolder.of(path, "pth", state, (source, folder) -> {
             // The first layer of RWKV 7 stores factors for mixing values, and does not use them.
             List<SafetensorsEntry> entries = tensors.values().stream()
                     .filter(entry -> !entry.name().matches("blocks\\.0\\.att\\.v[012]")).map(this::converted).toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
@@ -114,6 +115,42 @@ class GgufFolderTest {
         assertThat(GgufFolder.weights(folder)).hasValue(file.toRealPath());
         Files.setLastModifiedTime(file, FileTime.fromMillis(0));
         assertThat(GgufFolder.of(file)).isNotEqualTo(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"config.json", "tokenizer.json", "weights.txt", "chat_template.jinja"})
+    void aDamagedFolderIsMadeAgain(String name) throws IOException {
+        Path file = Golden.path("gguf", "llama_bpe", "model.gguf");
+        Path folder = GgufFolder.of(file);
+        Map<String, String> intact = contents(folder);
+        Files.writeString(folder.resolve(name), intact.getOrDefault(name, "").replace('e', 'a'));
+        Files.setLastModifiedTime(folder.resolve(name), FileTime.fromMillis(0));
+        assertThat(GgufFolder.of(file)).isEqualTo(folder);
+        assertThat(contents(folder)).isEqualTo(intact);
+        Files.delete(folder.resolve("tokenizer.json"));
+        assertThat(contents(GgufFolder.of(file))).isEqualTo(intact);
+    }
+
+    private static Map<String, String> contents(Path folder) {
+        return AtomicFiles.names(folder).stream().collect(Collectors.toMap(name -> name,
+                name -> new String(AtomicFiles.read(folder.resolve(name)), StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void withoutAWritableCacheTheFolderIsATemporaryOne() throws IOException {
+        Path file = Golden.path("gguf", "llama_bpe", "model.gguf");
+        Path cached = GgufFolder.of(file);
+        System.setProperty("HF_HOME", Files.createFile(cache.resolve("no-folder")).toString());
+        String temporary = System.setProperty("java.io.tmpdir", cache.toString());
+        try {
+            Path folder = GgufFolder.of(file);
+            assertThat(contents(folder)).isEqualTo(contents(cached));
+            assertThat(GgufFolder.of(file)).isEqualTo(folder).isNotEqualTo(cached);
+            assertThat(DerivedFolder.temporarySource(folder)).isPresent().isEqualTo(GgufFolder.weights(folder));
+            Models.decoder(folder, DType.FLOAT32, TestDevice.HERE).close();
+        } finally {
+            System.setProperty("java.io.tmpdir", temporary);
+        }
     }
 
     private Path file(String keys) {

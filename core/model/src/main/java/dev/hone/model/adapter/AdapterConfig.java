@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubName;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.DerivedFolder;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -85,7 +86,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         if (json.has("revision")) { json.putNull("revision"); }
         Optional<HubName> name = Hub.nameOf(Path.of(base));
         json.put("base_model_name_or_path", name.map(HubName::repository)
-                .or(() -> GgufFolder.weights(Path.of(base)).map(Path::toString)).orElse(base));
+                .or(() -> GgufFolder.weights(Path.of(base)).or(() -> DerivedFolder.temporarySource(Path.of(base))).map(Path::toString)).orElse(base));
         name.ifPresent(known -> json.put("revision", known.revision()));
     }
 

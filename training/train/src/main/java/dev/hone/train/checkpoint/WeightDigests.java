@@ -2,7 +2,7 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import dev.hone.config.io.Sha256;
-import dev.hone.hub.Hub;
+import dev.hone.model.DerivedFolder;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Model;
@@ -58,7 +58,7 @@ final class WeightDigests {
         // The folder of a GGUF file has no weights, but its name identifies the file.
         return HoneVersion.here() + " " + HoneVersion.commit().orElse("") + " " + model.dtype() + " "
                 + model.device().kind() + " " + FolderDigests.checksum(folder)
-                + (folder.startsWith(Hub.made()) ? folder : "");
+                + (DerivedFolder.isOne(folder) ? folder : "");
     }
 
     /** The values of one matrix distinguish the formats. */
