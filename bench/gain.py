@@ -168,6 +168,7 @@ class Task:
         """The best finished answer to each prompt, among SFT's greedy answer and its samples."""
         sft = self.folder / "base/sft/model"
         pool = read_rows(self.answers(sft, GREEDY)) + read_rows(self.answers(sft, SAMPLES))
+        pool = [row for row in pool if row["completion"].strip()]  # hone score refuses an empty answer
         scores = scorer.with_name(f"{self.prompts.stem}-scores.jsonl")
         rows = write_rows(self.folder / "pool.jsonl", [{k: row[k] for k in ("prompt", "completion")} for row in pool])
         self.bench.write(scores, "score", *flags(reward=scorer, data=rows))
