@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compiles the kernels, once for each instruction set of the platform. Without a compiler, Hone uses its Java kernels.
+# Compiles the kernels, once for each instruction set of the platform. Without a compiler, Hone uses libtorch and Java instead.
 # usage: build.sh CLASSES_FOLDER [TARGET]      CC names the compiler
 # TARGET is linux-arm64 or macosx-arm64 for a cross compiler, or "emulated" for the variant of the tests.
 set -eu
