@@ -84,8 +84,10 @@ public final class Main {
     private static final Set<String> QUIET = Set.of("serve", "board", "annotate", "launch", "completion", "help",
             "version");
 
-    /** Commands whose user waits for a first answer. */
-    private static final Set<String> ANSWERING = Set.of("serve", "generate", "chat", "score");
+    /** Commands that open a model in this process. They load libtorch while they read their settings. */
+    private static final List<String> COMPUTING = Stream.concat(
+            Stream.of("serve", "generate", "chat", "score", "evaluate", "export", "train"),
+            Objectives.commands().stream().map(Objectives.Entry::name)).toList();
 
     private Main() {}
 
@@ -93,7 +95,7 @@ public final class Main {
         JvmDefaults.apply();
         // warnings of the libraries look like Hone's other messages
         if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
-        if (args.length > 1 && ANSWERING.contains(args[0])
+        if (args.length > 1 && COMPUTING.contains(args[0])
                 && Collections.disjoint(List.of(args), List.of("--help", "-h"))) {
             EngineStart.begin();
         }

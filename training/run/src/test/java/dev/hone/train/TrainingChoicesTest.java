@@ -113,6 +113,17 @@ class TrainingChoicesTest {
         assertThat(weights("longtrue")).isEqualTo(weights("longfalse"));
     }
 
+    @Test
+    void withAmpleMemoryASlightlyLongerRowIsNotTriedFirst() throws IOException {
+        RecipeRuns runs = RecipeRuns.in(folder);
+        String row = Files.readAllLines(runs.data("dpo")).getFirst();
+        Path data = runs.write("long", Stream.of(40, 50)
+                .map(count -> row.replace("What is", "What, and this is a long question, is ".repeat(count))).toList());
+        runs.run("dpo", "ample", RecipeRuns.POLICY, data, "--max_steps", "2", "--per_device_train_batch_size", "1",
+                "--shuffle_dataset", "false", "--max_length", "4096", "--device", "cpu");
+        assertThat(runs.told().toString()).contains("memory plan").doesNotContain("dry run");
+    }
+
     private Path afterThree(String out) { return folder.resolve(out).resolve("checkpoint-3/model.safetensors"); }
 
     @Test

@@ -86,7 +86,9 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         if (json.has("revision")) { json.putNull("revision"); }
         Optional<HubName> name = Hub.nameOf(Path.of(base));
         json.put("base_model_name_or_path", name.map(HubName::repository)
-                .or(() -> GgufFolder.weights(Path.of(base)).or(() -> DerivedFolder.temporarySource(Path.of(base))).map(Path::toString)).orElse(base));
+                .or(() -> GgufFolder.weights(Path.of(base)).or(() -> DerivedFolder.temporarySource(Path.of(base)))
+                        .map(Path::toString))
+                .orElse(base));
         name.ifPresent(known -> json.put("revision", known.revision()));
     }
 

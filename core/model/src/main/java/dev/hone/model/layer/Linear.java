@@ -293,7 +293,8 @@ public final class Linear {
 
     /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
-        if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS && !ParallelFor.isInBriefPass()) {
+        if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS
+                && !ParallelFor.isInBriefPass()) {
             return Scope.tidy(() -> product(x.to(DType.BFLOAT16)).to(DType.FLOAT32));
         }
         Optional<PrepackedMatrix> prepacked = prepacked(x);

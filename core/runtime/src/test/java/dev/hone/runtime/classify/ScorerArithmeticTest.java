@@ -33,9 +33,10 @@ class ScorerArithmeticTest {
     @BeforeEach
     void saveClassifier() {
         assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
-        HubConfig config = HubConfig.parse("""
-                {"model_type": "bert", "hidden_act": "gelu", "hidden_size": 256, "num_hidden_layers": 2,
-                 "num_attention_heads": 4, "intermediate_size": 256, "vocab_size": 50, "max_position_embeddings": 64}""");
+        HubConfig config = HubConfig
+                .parse("""
+                        {"model_type": "bert", "hidden_act": "gelu", "hidden_size": 256, "num_hidden_layers": 2,
+                         "num_attention_heads": 4, "intermediate_size": 256, "vocab_size": 50, "max_position_embeddings": 64}""");
         HeadOptions head = new HeadOptions(3, Optional.empty(), OptionalInt.empty(),
                 Optional.of(ScoreMeaning.classes(List.of("a", "b", "c"))), 1, false);
         try (RewardModel model = RewardModel.random(config, head, DType.FLOAT32, Device.CPU)) {

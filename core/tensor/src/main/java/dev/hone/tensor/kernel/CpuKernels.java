@@ -87,9 +87,8 @@ final class CpuKernels extends ReferenceKernels {
         return x.dtype() == DType.FLOAT32 && readsRows(x) ? RowKernels.gelu(x) : super.gelu(x);
     }
 
-    @Override public Result swiglu(Tensor gateUp) {
-        return readsRows(gateUp) ? RowKernels.swiglu(gateUp) : super.swiglu(gateUp);
-    }
+    @Override
+    public Result swiglu(Tensor gateUp) { return readsRows(gateUp) ? RowKernels.swiglu(gateUp) : super.swiglu(gateUp); }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
         return reads(dtype) && StepTiles.supports(shape)

@@ -87,7 +87,8 @@ final class NativeAttention implements Attention {
             long outAddress = address(out);
             long seenAddress = seen.map(NativeAttention::address).orElse(0L);
             int pieces = pieces();
-            ParallelFor.forRows(plan.tokens(), pieces, piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
+            ParallelFor.forRows(plan.tokens(), pieces,
+                    piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
             plan.slots().ifPresent(slots -> fill(slots, layer, seen.orElseThrow()));
         }
         return out;

@@ -72,7 +72,9 @@ class NativeAttentionTest {
                 Attention.Plan exact = drawnPlan(seed, DType.FLOAT64);
                 List<Tensor> expected = results(new ReferenceKernels(Device.CPU).attention(exact), exact);
                 assertThat(NativeAttention.supports(plan)).isTrue();
-                for (Attention attention : plan.causal() ? List.of(new NativeAttention(plan), new CpuAttention(plan)) : List.of(new NativeAttention(plan))) {
+                for (Attention attention : plan.causal()
+                        ? List.of(new NativeAttention(plan), new CpuAttention(plan))
+                        : List.of(new NativeAttention(plan))) {
                     List<Tensor> found = results(attention, plan);
                     for (int i = 0; i < 2; i++) {
                         Tensor error = found.get(i).to(DType.FLOAT64).sub(expected.get(i)).abs();

@@ -46,10 +46,12 @@ class RowKernelsTest {
             assertThat(error(shifted, x.add(bias))).isZero();
             for (List<Tensor> inputs : List.of(List.of(x, weight), List.of(x.add(5), weight, bias))) {
                 Kernels.Result found = FAST.layerNorm(inputs, 1e-5);
-                Kernels.Result exact = PLAIN.layerNorm(inputs.stream().map(each -> each.to(DType.FLOAT64)).toList(), 1e-5);
+                Kernels.Result exact = PLAIN.layerNorm(inputs.stream().map(each -> each.to(DType.FLOAT64)).toList(),
+                        1e-5);
                 assertThat(error(found.value(), exact.value())).isLessThan(3e-6);
                 Tensor gradient = normal(5, rows, width);
-                assertThat(found.gradient().apply(gradient)).zipSatisfy(exact.gradient().apply(gradient.to(DType.FLOAT64)),
+                assertThat(found.gradient().apply(gradient)).zipSatisfy(
+                        exact.gradient().apply(gradient.to(DType.FLOAT64)),
                         (one, other) -> assertThat(error(one, other)).isLessThan(3e-6 * Math.sqrt(rows)));
             }
         }

@@ -46,7 +46,8 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         try (Arena arena = Arena.ofConfined()) {
             int[] starts = {0, rows};
             var heads = new AttentionKernels.Heads(1, 1, width, new AttentionKernels.Place(0, width),
-                    new AttentionKernels.Place(width, width), new AttentionKernels.Place(2 * width, width), 0, causal, scale);
+                    new AttentionKernels.Place(width, width), new AttentionKernels.Place(2 * width, width), 0, causal,
+                    scale);
             var kernels = new AttentionKernels(arena, buffers.address(qkv), heads, AttentionKernels.Angles.NONE,
                     new AttentionKernels.Sequences(starts, starts, IntStream.range(0, rows).toArray()));
             compare("attention_forward", y -> kernels.forward(0, 1, y, 0),

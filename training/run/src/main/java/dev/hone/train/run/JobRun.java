@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.RouterLoss;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.autograd.ActivationMemory;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
@@ -29,6 +30,8 @@ import dev.hone.train.settings.TrainingSettings;
 
 /** The run that a {@link TrainingJob} passes to its recipe. */
 final class JobRun implements Run, AutoCloseable {
+    private static final int AMPLE = 4;
+
     private final JobSettings settings;
     private final Collective ranks;
     private final RunListener listener;
@@ -42,6 +45,7 @@ final class JobRun implements Run, AutoCloseable {
     private Optional<StepPlan> steps = Optional.empty();
     private Optional<RouterLoss> routerLoss = Optional.empty();
     private boolean recomputesAll;
+    private long stepBytes;
 
     /**
      * The model to train with its optimizer.
@@ -89,6 +93,11 @@ final class JobRun implements Run, AutoCloseable {
 
     StepPlan steps() { return steps.orElseThrow(); }
 
+    /** Whether this is a single process on a CPU that has several times the planned memory of a step. */
+    boolean hasAmpleMemory() {
+        return ranks.size() == 1 && settings.model().place().isCpu() && AMPLE * stepBytes <= Machine.memoryAvailable();
+    }
+
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
     Optional<RouterLoss> routerLoss() { return routerLoss; }
 
@@ -115,6 +124,7 @@ final class JobRun implements Run, AutoCloseable {
         int layers = learner.policy().backbone().load().layers();
         // the ranks plan separately, but must repeat a step alike
         recomputesAll = ranks.sum(learner.frozenLayers() + memory.checkpointedLayers() < layers ? 1 : 0)[0] == 0;
+        stepBytes = memory.stepBytes();
         listener.message(memory.describe(layers));
         steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
                 resumption.step(),

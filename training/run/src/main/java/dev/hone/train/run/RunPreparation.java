@@ -131,7 +131,7 @@ final class RunPreparation<M extends Model> {
                 new Trainer.Plan(settings.learning().schedule(total), settings.learning().learningRate(),
                         options.maxGradNorm(), options.seed(), options.maxSkippedSteps(), gradients),
                 inBackward, draws, run.routerLoss(), run.fallback());
-        tryLongest(training.batches(), total, trainer, gradients);
+        tryLongest(training.batches(), run, trainer, gradients);
         return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
                 total, check, share, collapseStop, results);
     }
@@ -221,11 +221,12 @@ final class RunPreparation<M extends Model> {
     }
 
     /** Tests the longest micro-batch before the first step, if the batches are known in advance. */
-    private void tryLongest(BatchSource batches, long total, Trainer trainer, GradientSum gradients) {
+    private void tryLongest(BatchSource batches, JobRun run, Trainer trainer, GradientSum gradients) {
         boolean whole = settings.training().optimFusedBackward() || settings.leastRows() > 1;
-        DryRun.of(batches, opened.resumption().step(), total, whole, gradients).ifPresent(dryRun -> {
-            host.listener().message("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
-            host.time().during(Part.PLANNING, "dry run", () -> trainer.rehearse(dryRun.batch()));
-        });
+        DryRun.of(batches, opened.resumption().step(), run.identity().totalSteps(), whole, gradients,
+                run.hasAmpleMemory()).ifPresent(dryRun -> {
+                    host.listener().message("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
+                    host.time().during(Part.PLANNING, "dry run", () -> trainer.rehearse(dryRun.batch()));
+                });
     }
 }

@@ -23,9 +23,10 @@ public record DryRun(Batch batch, long tokens) {
      *
      * @param from first step of the run
      * @param whole whether the rows of a step must stay together
+     * @param ample whether there is so much memory that only twice the length of the first step needs a trial
      */
     public static Optional<DryRun> of(BatchSource source, long from, long total, boolean whole,
-            GradientSum gradients) {
+            GradientSum gradients, boolean ample) {
         if (from >= total || !source.readsAhead()) { return Optional.empty(); }
         Collective ranks = gradients.peers();
         long first = longest(source.unprepared(from).among(ranks));
@@ -34,7 +35,7 @@ public record DryRun(Batch batch, long tokens) {
                 .map(step -> new Candidate(step, longest(source.unprepared(step).among(ranks))))
                 .max(Comparator.comparingLong(Candidate::tokens).thenComparing(Candidate::step,
                         Comparator.reverseOrder()))
-                .filter(candidate -> candidate.tokens() > first && candidate.tokens() >= LEAST)
+                .filter(candidate -> candidate.tokens() > (ample ? 2 : 1) * first && candidate.tokens() >= LEAST)
                 .map(candidate -> new DryRun(cut(source.batch(candidate.step()).among(ranks, gradients), whole),
                         candidate.tokens()));
     }
