@@ -11,26 +11,35 @@ from pathlib import Path
 import numpy as np
 from huggingface_hub import hf_hub_download
 from onnxruntime import InferenceSession
-from onnxruntime.quantization import quantize_dynamic
 from tokenizers import Tokenizer
 
 MODEL = "Xenova/all-MiniLM-L6-v2"
 
 
+class Encoder:
+    def __init__(self, rounded: Path | None = None) -> None:
+        """With a file for them, the weights are rounded to 8 bits."""
+        weights = Path(hf_hub_download(MODEL, "onnx/model.onnx"))
+        if rounded and not rounded.exists():
+            from onnxruntime.quantization import quantize_dynamic
+
+            quantize_dynamic(weights, rounded)
+        self.session = InferenceSession(rounded or weights)
+        self.tokenizer = Tokenizer.from_file(hf_hub_download(MODEL, "tokenizer.json"))
+        self.tokenizer.enable_padding()
+
+    def run(self, texts: list[str]) -> None:
+        rows = self.tokenizer.encode_batch(texts) if len(texts) > 1 else [self.tokenizer.encode(texts[0])]
+        ids, mask = np.array([row.ids for row in rows]), np.array([row.attention_mask for row in rows])
+        self.session.run(None, {"input_ids": ids, "attention_mask": mask, "token_type_ids": np.zeros_like(ids)})
+
+
 def main(work: str, file: str, quantisation: str) -> None:
     texts = Path(file).read_text(encoding="utf-8").splitlines()
-    weights = Path(hf_hub_download(MODEL, "onnx/model.onnx"))
-    if quantisation == "int8":
-        dense, weights = weights, Path(work, "minilm-int8.onnx")
-        if not weights.exists():
-            quantize_dynamic(dense, weights)
-    session = InferenceSession(weights)
-    tokenizer = Tokenizer.from_file(hf_hub_download(MODEL, "tokenizer.json"))
-    tokenizer.no_padding()
+    encoder = Encoder(Path(work, "minilm-int8.onnx") if quantisation == "int8" else None)
 
     def answer(text: str) -> None:
-        ids = np.array([tokenizer.encode(text).ids])
-        session.run(None, {"input_ids": ids, "attention_mask": np.ones_like(ids), "token_type_ids": np.zeros_like(ids)})
+        encoder.run([text])
 
     answer(texts[0])
     print(flush=True)

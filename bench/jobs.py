@@ -105,7 +105,12 @@ class Starting:
     peer: str = "another build of Hone"
 
 
-Job = Serving | Training | Stages | Pipeline | Neighbour | Answering | Sampling | Classifying | Starting
+@dataclass
+class Commands:
+    peer: str = "no products"
+
+
+Job = Serving | Training | Stages | Pipeline | Neighbour | Answering | Sampling | Classifying | Starting | Commands
 
 
 def answers(tokens: int) -> dict[str, Any]:
@@ -167,6 +172,7 @@ JOBS: dict[str, Job] = {
     "real-snips": Answering("1.7 B, Snips", REAL, "snips", 64, BRIEF, 12, 4, peer_drafts=((0, 0), (2, 3))),
     "free-text": Sampling([(1, 1), (16, 16)]),
     "start": Starting(),
+    "commands": Commands(),
 }
 
 

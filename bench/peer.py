@@ -1,6 +1,6 @@
 """TRL's side of a training job of speed.py. It takes Hone's settings and writes OUT/metrics.jsonl, as Hone does.
 
-usage: peer.py sft|reward|grpo|ppo SETTINGS_AS_JSON
+usage: peer.py sft|dpo|kto|reward|grpo|ppo SETTINGS_AS_JSON
        peer.py scorer SETTINGS_AS_JSON      writes the model with a random score head, for PPO
 
 TRL runs without recomputation, which is its fastest mode. For QLoRA it runs LoRA. TRL 1.12 is the last with PPO.
@@ -20,6 +20,8 @@ from processes import read_rows, write_rows
 from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer, TrainerCallback
 
 SHARED_NAMES = ("per_device_train_batch_size", "gradient_accumulation_steps", "learning_rate", "logging_steps")
+LENGTHS = ("max_steps", "num_train_epochs")
+OFFLINE = {"sft": "SFT", "dpo": "DPO", "kto": "KTO", "reward": "Reward"}
 
 
 def characters(completions: list[Any], **_: object) -> list[float]:
@@ -64,16 +66,18 @@ def trainer(method: str, settings: dict[str, Any]) -> Any:
     common.update(save_strategy="no", report_to="none", disable_tqdm=True)
     if method == "ppo":
         return ppo(settings, common, rows, dtype)
-    common.update(max_steps=settings["max_steps"], model_init_kwargs={"dtype": dtype})
+    common.update({name: settings[name] for name in LENGTHS if name in settings}, model_init_kwargs={"dtype": dtype})
     parts = {"model": settings["model"], "train_dataset": rows}
     if "lora_r" in settings:
         lora = {"r": settings["lora_r"], "lora_dropout": settings["lora_dropout"]}
         parts["peft_config"] = LoraConfig(**lora, lora_alpha=32, target_modules="all-linear")
-    if method == "reward":
+    if method == "reward" and "peft_config" in parts:
         parts["peft_config"].task_type = "SEQ_CLS"  # also trains the head
-        return trl.RewardTrainer(args=trl.RewardConfig(**common, train_sampling_strategy="sequential"), **parts)
-    if method == "sft":
-        return trl.SFTTrainer(args=trl.SFTConfig(**common, train_sampling_strategy="sequential"), **parts)
+    elif method == "reward":  # an encoder has no end token. Its usual mode has weights in fp32
+        common.update(eos_token="[SEP]", model_init_kwargs={"dtype": torch.float32})
+    if method in OFFLINE:
+        config = getattr(trl, f"{OFFLINE[method]}Config")(**common, train_sampling_strategy="sequential")
+        return getattr(trl, f"{OFFLINE[method]}Trainer")(args=config, **parts)
     config = trl.GRPOConfig(
         **common,
         shuffle_dataset=False,
@@ -98,6 +102,8 @@ def main(method: str, settings: dict[str, Any]) -> None:
     training = trainer(method, settings)
     training.add_callback(clock)
     training.train()
+    if settings.get("save"):
+        training.save_model()
     if settings.get("merge_adapter"):
         training.model.merge_and_unload().save_pretrained(Path(settings["out"], "model"))
         training.processing_class.save_pretrained(Path(settings["out"], "model"))

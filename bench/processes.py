@@ -10,8 +10,9 @@ import tempfile
 import time
 import urllib.request
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
+from http import HTTPStatus
 from pathlib import Path
 from typing import IO, Any
 
@@ -42,11 +43,14 @@ def peak_gigabytes(pid: int) -> float:
     return int(status.split("VmHWM:")[1].split()[0]) * 1024 / 1e9
 
 
-def run(*command: object) -> Finished:
+def run(*command: object, text: str = "") -> Finished:
+    """The text is the program's input."""
     words = [str(word) for word in command]
     begun = time.perf_counter()
-    with tempfile.TemporaryFile("w+", errors="replace") as log:
-        with subprocess.Popen(words, stdout=log, stderr=log) as process:
+    with tempfile.TemporaryFile("w+", errors="replace") as log, tempfile.TemporaryFile("w+") as given:
+        given.write(text)
+        given.seek(0)
+        with subprocess.Popen(words, stdin=given, stdout=log, stderr=log) as process:
             _, status, usage = os.wait4(process.pid, 0)
         log.seek(0)
         output = log.read()
@@ -104,7 +108,25 @@ class Server:
 
 @contextmanager
 def serve(*command: object) -> Iterator[Server]:
-    """Starts a server on a free port of this machine, and waits until it lists its model."""
+    """Starts a server, and waits until it lists its model."""
+    with listen("/health", *command) as server:
+        with urllib.request.urlopen(f"{server.address}/v1/models", timeout=5) as response:
+            server.model = json.load(response)["data"][0]["id"]
+        yield server
+
+
+def is_ready(address: str) -> bool:
+    """A page that asks for its key is ready too."""
+    try:
+        urllib.request.urlopen(address, timeout=5).close()
+    except OSError as refused:
+        return getattr(refused, "code", 0) == HTTPStatus.UNAUTHORIZED
+    return True
+
+
+@contextmanager
+def listen(route: str, *command: object) -> Iterator[Server]:
+    """Starts a server on a free port of this machine, and waits until a route answers."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
@@ -117,15 +139,12 @@ def serve(*command: object) -> Iterator[Server]:
     ):
         try:
             while process.poll() is None:
-                with suppress(OSError):
-                    urllib.request.urlopen(f"{address}/health", timeout=5).close()
-                    with urllib.request.urlopen(f"{address}/v1/models", timeout=5) as response:
-                        model = json.load(response)["data"][0]["id"]
+                if is_ready(address + route):
                     break
-                time.sleep(0.05)
+                time.sleep(0.02)
             else:
                 log.seek(0)
                 sys.exit(f"{shlex.join(words)} ended with {process.returncode}:\n{log.read()[-3000:]}")
-            yield Server(process.pid, address, model, begun)
+            yield Server(process.pid, address, "", begun)
         finally:
             process.terminate()

@@ -21,6 +21,7 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
+import commands
 import peers
 import stages
 import trained
@@ -33,6 +34,7 @@ from jobs import (
     TRAINED,
     Answering,
     Classifying,
+    Commands,
     Job,
     Load,
     Neighbour,
@@ -50,7 +52,7 @@ from processes import Server, flags, read_rows, run, serve, write_rows
 Row = dict[str, Any]
 BENCH = Path(__file__).resolve().parent
 PAGE = BENCH.parent / "docs/performance.md"
-RLHF_TABLE = "stages of RLHF"
+RLHF_TABLE, COMMANDS_TABLE = "stages of RLHF", "commands"
 TOKEN_TOLERANCE = 0.03  # the sides may differ in an end token or a line break for each row
 
 
@@ -200,6 +202,8 @@ def measure(job: Job, options: argparse.Namespace) -> Iterator[Row]:
             yield from trained.classifying(job, options)
         case Sampling():
             yield from trained.sampling(job, gguf_file(SMALL, "q8_0", options), options)
+        case Commands():
+            yield from commands.commands(options)
         case Starting():
             yield from trained.starting(job, gguf_file(SMALL, "q8_0", options), options)
 
@@ -218,7 +222,12 @@ def cells(ours: list[Row], theirs: list[Row]) -> list[str]:
     def medians(key: str) -> list[float]:
         return [median(row[key] for row in side) for side in (ours, theirs)]
 
-    memory = [f"{each:.1f} GB" for each in medians("gigabytes")] if "gigabytes" in ours[0] else ["", ""]
+    memory = [
+        f"{median(row['gigabytes'] for row in side):.1f} GB" if side and "gigabytes" in side[0] else ""
+        for side in (ours, theirs)
+    ]
+    if not theirs:
+        return [f"{median(row['seconds'] for row in ours):.1f} s", "", "", *memory]
     for key, form in ("seconds", "{:.1f} s"), ("milliseconds", "{:,.0f} ms"):
         if key in ours[0]:
             hone, peer = medians(key)
@@ -236,6 +245,8 @@ def section(job: Job) -> tuple[str, str]:
         return job.model, "Hone, different prompts" if job.peer_rows else "TRL"
     if isinstance(job, Stages | Pipeline):
         return RLHF_TABLE, "TRL"
+    if isinstance(job, Commands):
+        return COMMANDS_TABLE, job.peer
     return job.model if isinstance(job, Neighbour) else TRAINED, job.peer
 
 
@@ -248,8 +259,9 @@ def table(measurements: list[Row], model: str, against: str) -> str:
             sides = [
                 [row for row in found if (row["title"], row["side"]) == (title, side)] for side in ("hone", against)
             ]
-            if all(sides):
-                lines.append([title, peer if against == "peer" else against, *cells(*sides), str(len(sides[0]))])
+            if all(sides) or (isinstance(job, Commands) and against == "peer"):
+                other = sides[1][0].get("name", peer) if sides[1] else peer
+                lines.append([title, other if against == "peer" else against, *cells(*sides), str(len(sides[0]))])
     head = [["job", "against", "Hone", "peer", "speed", "Hone's memory", "peer's memory", "rounds"], ["---"] * 8]
     shown = [line[:5] + line[7:] if model == TRAINED else line for line in head + lines]  # these jobs measure no memory
     return "".join(f"| {' | '.join(line)} |\n" for line in shown) if lines else ""
@@ -263,6 +275,10 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--python", type=Path, help="a Python with the packages of requirements.txt")
     parser.add_argument("--jobs", nargs="*", choices=JOBS, help="default: all, unless you name recipes")
     parser.add_argument("--recipes", nargs="+", default=[], help="prints what each build of Hone learns in them")
+    names = list(commands.COMMANDS)
+    parser.add_argument("--commands", nargs="+", choices=names, default=names, help="rows of the job commands")
+    parser.add_argument("--small", action="store_true", help="gives these commands only their small input")
+    parser.add_argument("--seed", type=int, default=0, help="draws the inputs of these commands")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")
     parser.add_argument("--pairs", type=int, help="of xstest, for the jobs stages and rlhf; default: all")
@@ -286,17 +302,20 @@ def main() -> None:
     file = options.work / "speed.jsonl"
     measurements = read_rows(file) if file.exists() and not options.no_peer else []
     for name in options.jobs:
-        measurements = [row for row in measurements if row["job"] != name]
+        titles = set()
         for row in measure(JOBS[name], options):
+            if row["title"] not in titles:
+                titles.add(row["title"])
+                measurements = [old for old in measurements if (old["job"], old["title"]) != (name, row["title"])]
             measurements.append({"job": name, **row})
             print(json.dumps(measurements[-1]), flush=True)
-        if not options.no_peer:
-            write_rows(file, measurements)
+            if not options.no_peer:
+                write_rows(file, measurements)
     for name in options.recipes:
         for row in recipe(name, options):
             print(json.dumps(row), flush=True)
     page = PAGE.read_text(encoding="utf-8")
-    for model in (TRAINED, REAL, SMALL, LARGE, RLHF_TABLE):
+    for model in (TRAINED, REAL, SMALL, LARGE, RLHF_TABLE, COMMANDS_TABLE):
         if text := table(measurements, model, "peer"):
             page = re.sub(rf"(?s)(?<=<!-- {re.escape(model)} -->\n).*?(?=<!-- end -->)", text, page, count=1)
         print(text + table(measurements, model, "earlier"))

@@ -109,26 +109,35 @@ def banking(name: str, options: argparse.Namespace) -> list[dict[str, str]]:
     return rows
 
 
-def classifier(side: str, texts: list[str], quantisation: str, options: argparse.Namespace) -> list[object]:
-    """The command of a side. Java gets no options."""
-    file = options.work / f"texts-{len(texts)}.txt"
-    file.write_text("\n".join(texts), encoding="utf-8")
-    if side == "peer":
-        return [peers.interpreter(options), BENCH / "classify_onnx.py", options.work, file, quantisation]
-    out = options.work / "banking77"
+def classifier_model(options: argparse.Namespace) -> Path:
+    out = Path(options.work, "banking77")
     if not (out / "model").exists():
         data = write_rows(options.work / "banking77.jsonl", banking("train", options)[:1540])
         run(options.hone, "train", *flags(model=CLASSIFIER, data=data, out=out, overwrite=True))
+    return out / "model"
+
+
+def java(side: str, program: str, options: argparse.Namespace) -> list[object]:
+    """The command that starts a program of this folder with a build of Hone. Java gets no options."""
     launcher = Path(getattr(options, side))
     run(launcher, "version")  # builds it
     tools = Path(run(launcher, "--print-jdk").output, "bin")
     built = launcher.parent / "cli/target"
     libraries = f"{built / 'classes'}:{(built / 'classpath').read_text(encoding='utf-8').strip()}"
     classes = options.work / f"classes-{side}"
-    if not classes.exists():
+    if not (classes / f"{program}.class").exists():
         api = ["-sourcepath", launcher.parent / "api/src/main/java"]  # the launcher does not build this module
-        run(tools / "javac", "-proc:none", *api, "-cp", libraries, "-d", classes, BENCH / "Classify.java")
-    return [tools / "java", "-cp", f"{classes}:{libraries}", "Classify", out / "model", file, quantisation]
+        run(tools / "javac", "-proc:none", *api, "-cp", libraries, "-d", classes, BENCH / f"{program}.java")
+    return [tools / "java", "-cp", f"{classes}:{libraries}", program]
+
+
+def classifier(side: str, texts: list[str], quantisation: str, options: argparse.Namespace) -> list[object]:
+    """The command of a side."""
+    file = options.work / f"texts-{len(texts)}.txt"
+    file.write_text("\n".join(texts), encoding="utf-8")
+    if side == "peer":
+        return [peers.interpreter(options), BENCH / "classify_onnx.py", options.work, file, quantisation]
+    return [*java(side, "Classify", options), classifier_model(options), file, quantisation]
 
 
 def classifying(job: Classifying, options: argparse.Namespace) -> Iterator[Row]:
@@ -145,7 +154,6 @@ def classifying(job: Classifying, options: argparse.Namespace) -> Iterator[Row]:
             programs = {
                 side: stack.enter_context(converse(*classifier(side, texts, quantisation, options)))
                 for side in options.sides
-                if side != "earlier"
             }
             for threads in loads:
                 title = f"classifier, {threads} thread{'s' * (threads > 1)}{', int8' * (quantisation == 'int8')}"

@@ -582,5 +582,6 @@ class LauncherTest {
                 "<" + root + "/cli/target/hone.jar:" + root + "/library.jar:" + root + "/library.jar>");
         assertThat(hone("help").out()).contains("/cli/target/words.jsa>");
         assertThat(hone("serve").out()).contains("/cli/target/model-server.jsa>");
+        assertThat(hone("score").out()).contains("/cli/target/model-use.jsa>");
     }
 }
