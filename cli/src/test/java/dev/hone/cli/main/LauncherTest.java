@@ -577,7 +577,7 @@ class LauncherTest {
         environment.put("JAVA_HOME", home.toString());
         executable(Files.writeString(home.resolve("bin/jar"), "#!/bin/sh\n[ \"$4\" = '%s' ] && echo jar > \"$4\"\n"
                 .formatted(root.resolve("cli/target/hone.jar"))));
-        Ran ran = hone("chat");
+        Ran ran = hone("sft");
         assertThat(ran.out()).contains("<-XX:SharedArchiveFile=" + root + "/cli/target/model.jsa>",
                 "<" + root + "/cli/target/hone.jar:" + root + "/library.jar:" + root + "/library.jar>");
         assertThat(hone("help").out()).contains("/cli/target/words.jsa>");
