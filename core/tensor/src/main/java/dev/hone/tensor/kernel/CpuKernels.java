@@ -6,7 +6,6 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.DecodeCache.Extension;
 import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
 import dev.hone.tensor.natives.NativeKernels;
