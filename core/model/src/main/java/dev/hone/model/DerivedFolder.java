@@ -4,12 +4,15 @@ import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.WholeFolder;
 import dev.hone.hub.Hub;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A model folder in the cache that is derived from a file. A list beside it has the checksums of its files, so that a
+ * A model folder in the cache that is derived from a file. A hidden list in it has the checksums of its files, so that a
  * damaged folder is made again. If the cache is full or read-only, the folder is among the user's temporary files.
  */
 public final class DerivedFolder {
+    private static final String LIST = ".checksums";
     private static final int BUFFER = 1 << 16;
     /** The files that this process has checked, with their sizes and dates. */
     private static final Set<String> CHECKED = ConcurrentHashMap.newKeySet();
@@ -54,7 +57,7 @@ public final class DerivedFolder {
 
     /** The file of a folder among the temporary files. Others must not refer to such a folder, because it can vanish. */
     public static Optional<Path> temporarySource(Path folder) {
-        Path list = list(folder);
+        Path list = folder.resolve(LIST);
         return isOne(folder) && !folder.startsWith(Hub.made()) && Files.isRegularFile(list)
                 ? new String(AtomicFiles.read(list), StandardCharsets.UTF_8).lines().findFirst().map(Path::of)
                 : Optional.empty();
@@ -80,32 +83,56 @@ public final class DerivedFolder {
         return spare();
     }
 
-    private static Path list(Path folder) { return folder.resolveSibling("." + folder.getFileName() + ".checksums"); }
-
     private Path intact(Derivation derivation) throws IOException {
         if (isIntact()) { return folder; }
         Path partial = Files.createTempDirectory(Files.createDirectories(AtomicFiles.folderOf(folder)), ".new-");
         WholeFolder whole = new WholeFolder(folder);
         try {
             derivation.write(source, partial);
-            AtomicFiles.replace(list(folder), checksums(partial));
-            if (isIntact()) { return folder; } // only the list was missing, or another process was faster
-            if (whole.exists()) { whole.delete(); }
+            boolean exists = whole.exists();
+            if (exists && meansTheSame(partial)) { // checkpoints know its bytes, so it stays
+                AtomicFiles.replace(folder.resolve(LIST), checksums(folder));
+                return folder;
+            }
+            Files.write(partial.resolve(LIST), checksums(partial));
+            if (exists) { whole.delete(); }
             whole.install(partial);
         } catch (FileSystemException e) {
-            if (!isIntact()) { throw e; }
+            if (!isIntact()) { throw e; } // else another process was faster
         } finally {
             HubFolder.remove(partial);
         }
         return folder;
     }
 
+    /** Folders without a list can have the keys of their JSON files in any order. */
+    private boolean meansTheSame(Path made) {
+        try {
+            for (String name : names(made)) {
+                Path file = folder.resolve(name);
+                if (Files.mismatch(file, made.resolve(name)) >= 0 && !(name.endsWith(".json")
+                        && JsonMapper.shared().readTree(file)
+                                .equals(JsonMapper.shared().readTree(made.resolve(name))))) {
+                    return false;
+                }
+            }
+            return names(folder).equals(names(made));
+        } catch (IOException | JacksonException damaged) {
+            return false;
+        }
+    }
+
+    private static List<String> names(Path files) {
+        return AtomicFiles.names(files).stream().filter(name -> !name.startsWith(".")).sorted().toList();
+    }
+
     private boolean isIntact() {
         if (!new WholeFolder(folder).exists()) { return false; }
         try {
-            String state = AtomicFiles.names(folder).stream().sorted().map(name -> folder.resolve(name).toFile())
+            String state = names(folder).stream().map(name -> folder.resolve(name).toFile())
                     .map(file -> file + " " + file.length() + " " + file.lastModified()).toList().toString();
-            if (!CHECKED.contains(state) && Arrays.equals(Files.readAllBytes(list(folder)), checksums(folder))) {
+            if (!CHECKED.contains(state)
+                    && Arrays.equals(Files.readAllBytes(folder.resolve(LIST)), checksums(folder))) {
                 CHECKED.add(state);
             }
             return CHECKED.contains(state);
@@ -118,7 +145,7 @@ public final class DerivedFolder {
     private byte[] checksums(Path files) throws IOException {
         StringJoiner lines = new StringJoiner("\n").add(source.toString());
         byte[] buffer = new byte[BUFFER];
-        for (String name : AtomicFiles.names(files).stream().sorted().toList()) {
+        for (String name : names(files)) {
             Checksum sum = new CRC32C();
             try (InputStream in = Files.newInputStream(files.resolve(name))) {
                 for (int count; (count = in.read(buffer)) > 0;) { sum.update(buffer, 0, count); }

@@ -24,8 +24,9 @@ public final class GgufTokenizer {
     private static final String KEYS = "tokenizer.ggml.";
     private static final Pattern BYTE = Pattern.compile("<0x[0-9A-F]{2}>");
     /** Special tokens by their key in {@code tokenizer_config.json}, with their GGUF names. */
-    private static final Map<String, String> ROLES = Map.of("bos_token", "bos", "eos_token", "eos", "unk_token",
-            "unknown", "pad_token", "padding");
+    private static final Map<String, String> ROLES = new TreeMap<>(
+            Map.of("bos_token", "bos", "eos_token", "eos", "unk_token",
+                    "unknown", "pad_token", "padding"));
 
     private static final int NORMAL = 1;
     private static final int UNKNOWN = 2;

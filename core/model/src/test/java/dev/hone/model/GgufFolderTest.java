@@ -131,6 +131,18 @@ class GgufFolderTest {
         assertThat(contents(GgufFolder.of(file))).isEqualTo(intact);
     }
 
+    /** Checkpoints have digests of these bytes. */
+    @Test
+    void anIntactFolderWithoutChecksumsKeepsItsBytes() throws IOException {
+        Path file = Golden.path("gguf", "llama_bpe", "model.gguf");
+        Path config = GgufFolder.of(file).resolve("tokenizer_config.json");
+        String earlier = " " + Files.readString(config);
+        Files.writeString(config, earlier);
+        Files.delete(config.resolveSibling(".checksums"));
+        assertThat(Files.readString(GgufFolder.of(file).resolve("tokenizer_config.json"))).isEqualTo(earlier);
+        assertThat(config.resolveSibling(".checksums")).exists();
+    }
+
     private static Map<String, String> contents(Path folder) {
         return AtomicFiles.names(folder).stream().collect(Collectors.toMap(name -> name,
                 name -> new String(AtomicFiles.read(folder.resolve(name)), StandardCharsets.UTF_8)));
