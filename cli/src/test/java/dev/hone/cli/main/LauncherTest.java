@@ -554,7 +554,9 @@ class LauncherTest {
                 echo "[WARNING] Could not transfer metadata /.meta/prefixes.txt from/to central: HTTP Status: 403"
                 echo "[ERROR] COMPILATION ERROR"
                 """);
-        assertThat(hone("version").err()).contains("COMPILATION ERROR").doesNotContain("network");
+        Ran ran = hone("version");
+        assertThat(ran.code()).isOne();
+        assertThat(ran.err()).contains("COMPILATION ERROR").doesNotContain("network");
         assertThat(root.resolve("tries.txt")).hasContent("x");
     }
 
