@@ -20,6 +20,7 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.ModelKeys;
 import dev.hone.serve.Route;
@@ -178,6 +179,8 @@ public final class ServeCommand extends Command {
         if (!call.get(FineTuningSettings.class).baseModels().isEmpty()) {
             ModelKeys.requireForTraining(web, environment);
         }
+        Thread.ofPlatform().name("hone-json").daemon() // loads Jackson's classes while the first model waits for libtorch
+                .start(() -> Json.MAPPER.readTree(Json.text(Map.of("rehearsal", List.of("", 0, 0.0, true)))));
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> open(folder, call, terminal);
         requireFittingModels(call);

@@ -2,6 +2,7 @@ package dev.hone.model;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Crc;
 import dev.hone.config.io.WholeFolder;
 import dev.hone.hub.Hub;
 import tools.jackson.core.JacksonException;
@@ -13,7 +14,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class DerivedFolder {
     private static final String LIST = ".checksums";
-    private static final int BUFFER = 1 << 16;
     /** The files that this process has checked, with their sizes and dates. */
     private static final Set<String> CHECKED = ConcurrentHashMap.newKeySet();
 
@@ -44,13 +44,18 @@ public final class DerivedFolder {
                     + UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)));
             try {
                 return new DerivedFolder(file, Hub.made().resolve(name)).intact(derivation);
-            } catch (IOException | RuntimeException unusable) { // a fault of the file itself occurs again
+            } catch (IOException | RuntimeException unusable) {
+                if (!isOfDisk(unusable)) { throw unusable; }
                 return new DerivedFolder(file, ownSpare().resolve(name)).intact(derivation);
             }
         } catch (IOException e) {
             throw new ModelException("cannot create a cache folder for " + path + " (" + e + "). Free some space, or"
                     + " set HF_HOME to a writable folder", e);
         }
+    }
+
+    private static boolean isOfDisk(Throwable failure) {
+        return failure instanceof IOException || failure.getCause() != null && isOfDisk(failure.getCause());
     }
 
     public static boolean isOne(Path folder) { return folder.startsWith(Hub.made()) || folder.startsWith(spare()); }
@@ -142,16 +147,9 @@ public final class DerivedFolder {
     }
 
     /** The source, and then a line for each file. */
-    private byte[] checksums(Path files) throws IOException {
+    private byte[] checksums(Path files) {
         StringJoiner lines = new StringJoiner("\n").add(source.toString());
-        byte[] buffer = new byte[BUFFER];
-        for (String name : names(files)) {
-            Checksum sum = new CRC32C();
-            try (InputStream in = Files.newInputStream(files.resolve(name))) {
-                for (int count; (count = in.read(buffer)) > 0;) { sum.update(buffer, 0, count); }
-            }
-            lines.add(Long.toHexString(sum.getValue()) + " " + name);
-        }
+        names(files).forEach(name -> lines.add(Long.toHexString(Crc.of(files.resolve(name)).value()) + " " + name));
         return lines.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -3,6 +3,7 @@ package dev.hone.runtime;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Crc;
 import dev.hone.config.io.Sha256;
 import dev.hone.model.GgufFolder;
 import dev.hone.text.annotation.RecordedReply;
@@ -56,18 +57,7 @@ public final class ModelVersion {
                 : GgufFolder.weights(model).map(List::of).orElseGet(() -> AtomicFiles.names(model).stream()
                         .filter(FILES.asMatchPredicate()).sorted().map(model::resolve).filter(Files::isRegularFile)
                         .toList());
-        return hash(files.stream().map(ModelVersion::checksum).collect(Collectors.joining(" ")), DIGEST_DIGITS);
-    }
-
-    private static String checksum(Path file) {
-        try (CheckedInputStream in = new CheckedInputStream(new FileInputStream(file.toFile()), new CRC32C())) {
-            byte[] buffer = new byte[1 << 18];
-            long size = 0;
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) { size += read; }
-            return size + ":" + in.getChecksum().getValue();
-        } catch (IOException failure) {
-            throw AtomicFiles.unreadable(file, failure);
-        }
+        return hash(files.stream().map(Crc::of).map(crc -> crc.size() + ":" + crc.value()).collect(Collectors.joining(" ")), DIGEST_DIGITS);
     }
 
     static String hash(String text, int digits) {

@@ -22,6 +22,7 @@ public final class EngineStart {
         }
         Thread.ofPlatform().name("hone-engine-start").start(() -> {
             try {
+                linkFileFunctions();
                 Engine.start();
             } catch (EngineException reportedLater) {
                 // Engine.start throws it again
@@ -31,6 +32,22 @@ public final class EngineStart {
             }
         });
         Thread.ofPlatform().name("hone-engine-classes").daemon().start(EngineStart::loadBinding);
+    }
+
+    /**
+     * Java looks up each native function at its first call, and the system lets that wait while libtorch loads. After
+     * these calls, other threads can read settings and vocabularies meanwhile.
+     */
+    private static void linkFileFunctions() {
+        Path home = Path.of(System.getProperty("java.home"));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(home);
+                InputStream in = Files.newInputStream(home.resolve("release"))) {
+            files.forEach(Files::exists);
+            in.readNBytes(in.available());
+            Files.size(home.resolve("no such file"));
+        } catch (IOException expected) {
+            // the text of an error needs a function too
+        }
     }
 
     /**

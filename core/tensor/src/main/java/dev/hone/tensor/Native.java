@@ -146,10 +146,9 @@ public final class Native {
         MetaOps.requireTogether("rmsNorm", x, weight);
         if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
         DType type = wider(x, weight);
-        try (TensorOptional factors = new TensorOptional(as(weight, type).raw());
+        try (TensorOptional factors = new TensorOptional(weight.as(type).raw());
                 DoubleOptional least = new DoubleOptional(epsilon)) {
-            return as(Tensor.wrap(torch.rms_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, least)),
-                    x.dtype());
+            return Tensor.wrap(torch.rms_norm(x.as(type).raw(), new long[]{x.size(-1)}, factors, least)).as(x.dtype());
         }
     }
 
@@ -158,11 +157,11 @@ public final class Native {
         MetaOps.requireTogether("layerNorm", x, weight);
         if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
         DType type = wider(x, weight);
-        try (TensorOptional factors = new TensorOptional(as(weight, type).raw());
-                TensorOptional shift = bias.map(given -> new TensorOptional(as(given, type).raw()))
+        try (TensorOptional factors = new TensorOptional(weight.as(type).raw());
+                TensorOptional shift = bias.map(given -> new TensorOptional(given.as(type).raw()))
                         .orElseGet(TensorOptional::new)) {
-            return as(Tensor.wrap(torch.layer_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, shift, epsilon,
-                    false)), x.dtype());
+            return Tensor.wrap(torch.layer_norm(x.as(type).raw(), new long[]{x.size(-1)}, factors, shift, epsilon,
+                    false)).as(x.dtype());
         }
     }
 
@@ -170,8 +169,6 @@ public final class Native {
     private static DType wider(Tensor x, Tensor weight) {
         return weight.dtype().bytes() > x.dtype().bytes() ? weight.dtype() : x.dtype();
     }
-
-    private static Tensor as(Tensor tensor, DType dtype) { return tensor.dtype() == dtype ? tensor : tensor.to(dtype); }
 
     /**
      * One product per group of rows, in a single op. Either [R, I] × [G, I, O] → [R, O], where each group of rows has

@@ -114,7 +114,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     /** The answer of a classifier is its most probable class, or its labels. */
     private Answered classified(Path folder, Consumer<String> notes) {
-        try (TextClassifier classifier = new TextClassifier(folder, model.computed(folder), model.place())) {
+        try (TextClassifier classifier = new TextClassifier(folder, model.dtype(), model.place())) {
             Asked asked = asked(ClassQuestions.read(data, classifier, evaluation.groupBy()), notes);
             List<Question> questions = asked.questions();
             notes.accept(Evaluation.name(folder) + " classifies " + questions.size() + " texts");

@@ -59,7 +59,7 @@ final class GgufTensors implements StoredTensors {
                 Scope.owned(() -> architecture.fromFile(name, file.blocks(entry), config))));
     }
 
-    @Override public void giveBack(String name) {} // the open scope owns the tensor
+    @Override public void giveBack(String name) { file.giveBack(entry(name)); }
 
     @Override public void close() { file.close(); }
 }

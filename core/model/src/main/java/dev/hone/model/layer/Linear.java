@@ -180,7 +180,7 @@ public final class Linear {
     }
 
     /** From now on, a packed matrix multiplies many rows in bfloat16. A few rows would not repay their conversion. */
-    public void narrowLargeProducts() { narrows = isPacked(); }
+    public void narrowLargeProducts() { narrows = isPacked() && dense().isPresent(); }
 
     /** After {@link #layOut} on a CPU: packs the active adapter. It must not change until {@link #forgetLayout}. */
     public void layOutAdapter() {
@@ -293,9 +293,11 @@ public final class Linear {
 
     /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
-        if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS
-                && !ParallelFor.isInBriefPass()) {
-            return Scope.tidy(() -> product(x.to(DType.BFLOAT16)).to(DType.FLOAT32));
+        if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS) {
+            if (PackedWeight.isFastInBfloat16()) { return withPacked(packed -> packed.narrowProduct(x)).orElseThrow(); }
+            if (!ParallelFor.isInBriefPass()) { // libtorch has the faster product
+                return Scope.tidy(() -> product(x.to(DType.BFLOAT16)).to(DType.FLOAT32));
+            }
         }
         Optional<PrepackedMatrix> prepacked = prepacked(x);
         if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.empty()); }
@@ -331,9 +333,7 @@ public final class Linear {
         return inOut ? stored : stored.t();
     }
 
-    public static Tensor as(Parameter parameter, DType dtype) {
-        return parameter.value().dtype() == dtype ? parameter.value() : parameter.value().to(dtype);
-    }
+    public static Tensor as(Parameter parameter, DType dtype) { return parameter.value().as(dtype); }
 
     Stream<ModuleWeight> weights() { return Stream.concat(Stream.of(weight), bias.stream()); }
 

@@ -137,11 +137,22 @@ public class LocalModel implements AutoCloseable {
                         .text(text.join().tokenizer()::decodeWithoutSpecialTokens).drafts(drafts).build());
         try {
             text.complete(texts.apply(folder));
+            rehearse(text.join());
             return new LocalModel(folder, text.join(), texts, engine);
         } catch (RuntimeException | Error refused) {
             text.cancel(false);
             engine.close();
             throw refused;
+        }
+    }
+
+    /** Writes a prompt while the weights load, because the first one loads many classes and probes the template. */
+    private static void rehearse(ModelText text) {
+        try {
+            new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), Short.MAX_VALUE)
+                    .prompt(ChatRequest.of("Hello"));
+        } catch (RuntimeException refused) {
+            // only a real request must suit the template
         }
     }
 

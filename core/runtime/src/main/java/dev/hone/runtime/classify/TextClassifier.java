@@ -13,10 +13,10 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.SharedBatches;
-import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.PromptTooLongException;
-import dev.hone.tensor.DType;
+import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Passage;
@@ -43,8 +43,8 @@ public final class TextClassifier implements AutoCloseable {
     private final SharedBatches<Encoded, double[]> batches;
 
     /** @throws ModelException if the model has no named classes */
-    public TextClassifier(Path folder, DType dtype, Device device) {
-        this(folder, () -> Models.reward(folder, dtype, device));
+    public TextClassifier(Path folder, ComputeDType dtype, Device device) {
+        this(folder, () -> ScorerArithmetic.of(dtype, folder, device).open(folder, WeightFormat.AUTO));
     }
 
     /** @param weights runs on this thread, while another one reads the tokenizer */

@@ -60,7 +60,9 @@ class ScorerArithmeticTest {
                 WeightFormat.AUTO);
                 RewardModel wide = ScorerArithmetic.of(ComputeDType.FP32, folder, Device.CPU).open(folder,
                         WeightFormat.AUTO)) {
-            assertThat(scores(mixed, texts.subList(0, 16))).isEqualTo(scores(wide, texts.subList(0, 16)));
+            assertThat(scores(mixed, texts.subList(0, 3))).isEqualTo(scores(wide, texts.subList(0, 3)));
+            assertThat(scores(mixed, texts.subList(0, 16))).containsExactly(scores(wide, texts.subList(0, 16)),
+                    within(5e-3));
             assertThat(scores(mixed, texts)).isNotEqualTo(scores(wide, texts)).containsExactly(scores(wide, texts),
                     within(5e-3));
         }

@@ -361,13 +361,13 @@ public final class GgufFile implements AutoCloseable {
 
     public Collection<Entry> tensors() { return Collections.unmodifiableCollection(tensors.values()); }
 
-    /** The raw blocks of a matrix or {@linkplain Entry#select its part}, uint8 [rows, bytes of a row], in the open scope. */
+    /** A view of the blocks of a matrix or {@linkplain Entry#select its part}, uint8 [rows, bytes of a row]. It is read-only. */
     public Tensor blocks(Entry entry) {
-        MemorySegment from = data(entry);
-        Tensor blocks = Tensors.copyOf(from, DType.UINT8, entry.shape()[0], entry.bytes() / entry.shape()[0]);
-        CLibrary.giveBack(from);
-        return blocks;
+        return Tensors.view(data(entry), DType.UINT8, entry.shape()[0], entry.bytes() / entry.shape()[0]);
     }
+
+    /** As {@link CLibrary#giveBack}, after {@link #blocks} have been read. */
+    public void giveBack(Entry entry) { CLibrary.giveBack(data(entry)); }
 
     private MemorySegment data(Entry entry) {
         Map.Entry<Long, GgufFile> later = laterParts.floorEntry(entry.begin());

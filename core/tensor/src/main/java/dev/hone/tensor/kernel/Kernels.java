@@ -146,6 +146,9 @@ public interface Kernels {
     /** Adds a bias [O] to each row of y [T, O]. */
     default void addBias(Tensor y, Tensor bias) { y.addInPlace(bias); }
 
+    /** x in bfloat16. */
+    default Tensor narrowed(Tensor x) { return x.to(DType.BFLOAT16); }
+
     /** x·Φ(x). */
     Tensor gelu(Tensor x);
 

@@ -67,17 +67,15 @@ final class NativeAttention implements Attention {
                     "attention of " + rows.describe() + ": expected " + columns
                             + " columns in float32 or bfloat16 on the CPU");
         }
-        return as(DType.FLOAT32, matrix);
+        return matrix.as(DType.FLOAT32);
     }
 
     @Override public Kernels.Result attend(Tensor rows, Call call) {
         Tensor qkv = call.keeps() ? rows.detach() : rows; // the caller may close its handle
-        return new Kernels.Result(Scope.tidy(() -> as(qkv.dtype(), forward(checked(qkv, shape.width()), call.layer()))),
-                gradient -> List.of(Scope.tidy(() -> as(qkv.dtype(), backward(checked(qkv, shape.width()),
-                        call.layer(), checked(gradient, shape.attended().count()))))));
+        return new Kernels.Result(Scope.tidy(() -> forward(checked(qkv, shape.width()), call.layer()).as(qkv.dtype())),
+                gradient -> List.of(Scope.tidy(() -> backward(checked(qkv, shape.width()),
+                        call.layer(), checked(gradient, shape.attended().count())).as(qkv.dtype()))));
     }
-
-    private static Tensor as(DType type, Tensor rows) { return rows.dtype() == type ? rows : rows.to(type); }
 
     private Tensor forward(Tensor qkv, int layer) {
         Tensor out = Tensors.empty(DType.FLOAT32, qkv.device(), plan.tokens(), shape.attended().count());

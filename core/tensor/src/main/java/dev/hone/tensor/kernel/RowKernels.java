@@ -1,6 +1,7 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -71,6 +72,12 @@ final class RowKernels {
                 Lines.add(line, added);
             };
         });
+    }
+
+    static Tensor narrowed(Tensor x) {
+        Reader in = Reader.of(x);
+        return fill(Tensors.empty(DType.BFLOAT16, x.device(), x.shape()),
+                () -> (start, line) -> in.row(start, line, line.length));
     }
 
     static Tensor gelu(Tensor x) {

@@ -59,6 +59,13 @@ final class NativeProducts {
         return y;
     }
 
+    /** A result in float32, also for rows in bfloat16. */
+    Tensor wideProduct(Tensor x) {
+        Tensor y = Tensors.empty(DType.FLOAT32, Device.CPU, x.size(0), outputs);
+        panels(x, y.memory().address());
+        return y;
+    }
+
     private Tensor narrowDirect(Tensor x) {
         long rows = x.size(0);
         long padded = padded(x, DType.BFLOAT16);

@@ -7,6 +7,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.natives.MatrixKernels;
 import dev.hone.tensor.natives.NativeKernels;
 
@@ -91,19 +92,29 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
         return Scope.tidy(() -> multiply(x, rounds));
     }
 
+    /**
+     * As {@link #product} of dense weights and rows in float32, but both are rounded to bfloat16 first. It needs kernels
+     * that {@linkplain MatrixKernels#multipliesBfloat16 multiply this type}, and no op of libtorch.
+     */
+    public Tensor narrowProduct(Tensor x) {
+        requireRows(x, columns());
+        return Scope.tidy(() -> new NativeProducts(NativeKernels.matrices().orElseThrow(), this)
+                .wideProduct(Kernels.of(x.device()).narrowed(x)));
+    }
+
     private Tensor multiply(Tensor x, boolean rounds) {
         if (!isUniform()) { return Tensors.cat(separately().map(part -> part.multiply(x, rounds)).toList(), 1); }
         Tensor ordered = parts.getFirst().inPackedOrder(x);
         Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        return as(x.dtype(), kernels.isPresent()
+        return (kernels.isPresent()
                 ? new NativeProducts(kernels.get(), this).product(ordered, rounds)
-                : JavaProducts.product(this, ordered));
+                : JavaProducts.product(this, ordered)).as(x.dtype());
     }
 
     /** gradient [T, O] × weight → [T, I] in the type of the gradient. */
     public Tensor inputGradient(Tensor gradient) {
         requireRows(gradient, rows());
-        return Scope.tidy(() -> as(gradient.dtype(), floatGradient(gradient)));
+        return Scope.tidy(() -> floatGradient(gradient).as(gradient.dtype()));
     }
 
     private Tensor floatGradient(Tensor gradient) {
@@ -133,8 +144,6 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
     }
 
     private Stream<PackedWeight> separately() { return parts.stream().map(part -> new PackedWeight(List.of(part))); }
-
-    private static Tensor as(DType type, Tensor floats) { return type == DType.FLOAT32 ? floats : floats.to(type); }
 
     private void requireRows(Tensor x, long width) {
         boolean fits = x.rank() == 2 && x.size(1) == width;

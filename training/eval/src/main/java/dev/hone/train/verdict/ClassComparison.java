@@ -45,7 +45,7 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
         List<Sample> rows = RowList.spaced(RowList.part(training, places(training, learned)), MOST_OLDER);
         if (rows.isEmpty()) { return Pair.NONE; }
         try (TextClassifier saved = new TextClassifier(settings.run().out().resolve("model"),
-                settings.model().computed(),
+                settings.model().dtype(),
                 model.backbone().device())) {
             return new Pair(measure(replaced, rows), measure(saved, rows));
         }

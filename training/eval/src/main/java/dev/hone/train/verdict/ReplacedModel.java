@@ -165,7 +165,7 @@ public record ReplacedModel(Path folder, String name) {
                 return divided(check, new Pair(measure(other, scorer, check), after), Optional.empty());
             }
         }
-        try (TextClassifier other = new TextClassifier(folder, dtype, device)) {
+        try (TextClassifier other = new TextClassifier(folder, settings.model().dtype(), device)) {
             ClassComparison classes = new ClassComparison(other, scorer, check.subject, settings, check.guard);
             return divided(check, new Pair(classes.measureLike(after), after), Optional.of(classes));
         }
