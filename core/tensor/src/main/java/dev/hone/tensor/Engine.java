@@ -126,7 +126,7 @@ public final class Engine {
         Optional<LibraryPlaces> places = BUILD.gpu() ? Optional.empty() : places();
         Map<String, URL[]> known = places.map(LibraryPlaces::read).orElse(Map.of());
         known.forEach(found::putIfAbsent);
-        directSearch(found);
+        if (known.isEmpty()) { directSearch(found); }
         try {
             Loader.load(torch.class);
             if (known.isEmpty()) { places.ifPresent(each -> each.write(found)); }

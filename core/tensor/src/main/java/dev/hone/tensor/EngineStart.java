@@ -44,7 +44,7 @@ public final class EngineStart {
                 InputStream in = Files.newInputStream(home.resolve("release"))) {
             files.forEach(Files::exists);
             in.readNBytes(in.available());
-            Files.size(home.resolve("no such file"));
+            Files.size(home.resolve("release/is no folder"));
         } catch (IOException expected) {
             // the text of an error needs a function too
         }

@@ -1,6 +1,7 @@
 package dev.hone.model.layer;
 
 import module java.base;
+import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
 import dev.hone.tensor.CLibrary;
@@ -13,6 +14,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.tensor.quantised.PackedCache;
 import dev.hone.tensor.quantised.PackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
 import dev.hone.tensor.quantised.Packing;
@@ -50,6 +52,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private final DType dtype;
     private final Device device;
     private final Quantisation quantisation;
+    private final Optional<PackedCache> cache = Optional.of(new PackedCache(Hub.made().resolve("packed")));
     private final List<String> problems = new ArrayList<>();
     /** Tensors with NaN or infinite values, which would turn the model's results into NaN. */
     private final List<String> broken = new ArrayList<>();
@@ -190,7 +193,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         try (Scope scope = Scope.open();
                 QuantisedMatrix codes = keepsBlocks ? stored.blocks(name, device).orElse(null) : null) {
             packed = codes != null
-                    ? Packing.of(codes)
+                    ? Packing.of(codes, cache)
                     : packsDense ? Optional.of(Packing.dense(stored.read(name))) : Optional.empty();
         }
         stored.giveBack(name);
@@ -334,7 +337,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
             String name = storedName(part.name()).orElseThrow();
             stored.blocks(name, device)
                     .ifPresent(matrix -> blocks
-                            .add(new QuantisedWeight.Part(part.name(), checked(part, Packing.replace(matrix)), false)));
+                            .add(new QuantisedWeight.Part(part.name(), checked(part, Packing.replace(matrix, cache)), false)));
             stored.giveBack(name);
         }
         QuantisedWeight weight = new QuantisedWeight(blocks);

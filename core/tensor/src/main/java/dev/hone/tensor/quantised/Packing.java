@@ -19,19 +19,23 @@ public final class Packing {
     private Packing() {}
 
     /** Packs a matrix and closes it. A matrix that {@link #of} cannot pack is returned as it is. */
-    public static QuantisedMatrix replace(QuantisedMatrix matrix) {
-        Optional<PackedMatrix> packed = of(matrix);
+    public static QuantisedMatrix replace(QuantisedMatrix matrix) { return replace(matrix, Optional.empty()); }
+
+    public static QuantisedMatrix replace(QuantisedMatrix matrix, Optional<PackedCache> cache) {
+        Optional<PackedMatrix> packed = of(matrix, cache);
         if (packed.isEmpty()) { return matrix; }
         matrix.close();
         return packed.get();
     }
 
     /** A packed copy with the same values. Empty on a GPU, or if scales belong to no multiple of 16 columns. */
-    public static Optional<PackedMatrix> of(QuantisedMatrix matrix) {
+    public static Optional<PackedMatrix> of(QuantisedMatrix matrix) { return of(matrix, Optional.empty()); }
+
+    public static Optional<PackedMatrix> of(QuantisedMatrix matrix, Optional<PackedCache> cache) {
         if (!matrix.device().isCpu()) { return Optional.empty(); }
         return switch (matrix) {
             case PackedMatrix _ -> Optional.empty();
-            case BlockMatrix blocks -> Optional.of(blocks.type().isQuantised() ? blocks(blocks) : numbers(blocks));
+            case BlockMatrix blocks -> Optional.of(blocks.type().isQuantised() ? blocks(blocks, cache) : numbers(blocks));
             case GroupedMatrix grouped -> grouped(grouped);
             case Nf4Matrix _,Int8Matrix _ -> matrix.codeReader().flatMap(reader -> scaled(matrix, reader));
         };
@@ -52,7 +56,7 @@ public final class Packing {
                 TileWriter.pack(layout, (index, row) -> reader.read(index, row.codes(), row.scales(), row.offsets())));
     }
 
-    private static PackedMatrix blocks(BlockMatrix matrix) {
+    private static PackedMatrix blocks(BlockMatrix matrix, Optional<PackedCache> cache) {
         GgmlType type = matrix.type();
         byte[] table = type.levels();
         float[] levels = new float[table.length];
@@ -76,7 +80,7 @@ public final class Packing {
         if (packed.isPresent()) { return packed.get(); }
         int size = Math.toIntExact(matrix.codes().size(1));
         ThreadLocal<byte[]> buffers = ThreadLocal.withInitial(() -> new byte[size]);
-        return TileWriter.pack(layout, (index, row) -> {
+        Supplier<PackedMatrix> pack = () -> TileWriter.pack(layout, (index, row) -> {
             byte[] blocks = buffers.get();
             MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, blocks, 0, size);
             type.unpack(blocks, row.codes(), row.scales(), row.offsets());
@@ -87,6 +91,7 @@ public final class Packing {
                 if (type.hasOffsets()) { row.factors()[2 * span + 1] = half(memory, at + Short.BYTES); }
             }
         });
+        return cache.map(kept -> kept.matrix(type, memory, layout, pack)).orElseGet(pack);
     }
 
     private static void translate(byte[] codes, byte[] table) {

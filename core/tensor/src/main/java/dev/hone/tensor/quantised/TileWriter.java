@@ -94,11 +94,11 @@ final class TileWriter {
 
     /** Writes a range of tiles, and returns whether their weights are finite. */
     @FunctionalInterface
-    private interface TileRange {
+    interface TileRange {
         boolean write(MemorySegment memory, long from, long end);
     }
 
-    private static PackedMatrix fill(PackedLayout layout, int[] order, int mostTasks, TileRange range) {
+    static PackedMatrix fill(PackedLayout layout, int[] order, int mostTasks, TileRange range) {
         try (Scope scope = Scope.open()) {
             Tensor tiles = Tensors.empty(DType.UINT8, Device.CPU, layout.tiles(), layout.tileBytes());
             MemorySegment memory = tiles.memory();

@@ -14,6 +14,8 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.gguf.GgmlType;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.natives.MatrixKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.GroupedMatrix.Levels;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +153,23 @@ class PackedMatrixTest {
             KernelSets.each(kernels -> assertThat(error(weight.product(x, true), x.matmul(dense))).as(kernels)
                     .isLessThan(theirs / 100));
             assertThat((double) weight.bytes()).isBetween(1.0 * source.bytes(), 1.03 * source.bytes());
+        }
+    }
+
+    /** The sizes fill no whole block, and need two slices of inputs. */
+    @Test
+    void aNarrowProductRoundsOnlyItsFactors() {
+        try (Scope scope = Scope.open()) {
+            Tensor dense = RandomKey.of(1).normal(1, DType.FLOAT32, Device.CPU, 45, 300);
+            Tensor x = RandomKey.of(2).normal(1, DType.FLOAT32, Device.CPU, 67, 300);
+            Tensor expected = x.to(DType.BFLOAT16).to(DType.FLOAT32)
+                    .matmul(dense.to(DType.BFLOAT16).to(DType.FLOAT32).t());
+            try (PackedWeight weight = new PackedWeight(List.of(Packing.dense(dense)))) {
+                KernelSets.each(kernels -> {
+                    if (NativeKernels.matrices().filter(MatrixKernels::multipliesBfloat16).isEmpty()) { return; }
+                    assertThat(error(weight.narrowProduct(x), expected)).as(kernels).isLessThan(EXACT);
+                });
+            }
         }
     }
 
