@@ -174,46 +174,6 @@ static void widen_rows(const Matrix *m, const char *data, long output, long inpu
     }
 }
 
-/* Packing, as in TileWriter.java. A source has floating-point numbers or Q8_0 blocks, in rows without padding. */
-
-typedef uint32_t any_word __attribute__((aligned(1), may_alias));
-
-/* Packs `count` rows into a tile. Returns the carries of Encoding.areFinite. */
-INLINE uint32_t pack_tile(const int blocks, const Matrix *m, const char *rows, long count, uint32_t mask, char *tile) {
-    const long size = blocks ? 34 : 32, pieces = m->inputs * m->bits / 256;
-    const uint32_t ones = mask & ~(mask << 1);
-    uint32_t sums = 0;
-    for (long piece = 0; piece < pieces; piece++) {
-        for (long lane = 0; lane < TILE; lane++) {
-            const char *from = rows + (least(lane, count - 1) * pieces + piece) * size;
-            const uint32_t present = lane < count ? ~0u : 0;
-            if (blocks) {
-                const uint32_t scale = *(const any_half *)from & present;
-                ((any_half *)(tile + m->scales_at))[piece * TILE + lane] = scale;
-                sums |= (scale & mask) + ones;
-            }
-            UNROLLED for (int i = 0; i < 8; i++) {
-                uint32_t bits = ((const any_word *)(from + size - 32))[i] & present;
-                if (blocks) bits = (bits & 0xff0000ff) | (bits >> 8 & 0xff00) | (bits << 8 & 0xff0000);
-                else sums |= (bits & mask) + ones;
-                ((any_word *)tile)[(8 * piece + i) * TILE + lane] = bits;
-            }
-        }
-    }
-    return sums & ~mask;
-}
-
-void hone_pack(const Matrix *m, char *data, const char *source, long from, long end, long mask, long *infinite) {
-    const long row_bytes = m->encoding == INT8 ? m->inputs / 32 * 34 : m->inputs * m->bits / 8;
-    for (long index = from; index < end; index++) {
-        char *tile = data + index * m->tile_bytes;
-        const char *rows = source + index * TILE * row_bytes;
-        const long count = least(TILE, m->outputs - index * TILE);
-        UNROLLED for (int at = LINE; at > 0; at -= 4 * LANES) *(ints *)(tile + m->tile_bytes - at) = all_words(0);
-        if (m->encoding == INT8 ? pack_tile(1, m, rows, count, mask, tile) : pack_tile(0, m, rows, count, mask, tile)) *infinite = 1;
-    }
-}
-
 void hone_rows(const Matrix *m, const char *data, long output, long narrow, char *to) {
     float square[TILE * UNIT] __attribute__((aligned(LINE)));
     for (long input = 0; input < m->inputs; input += UNIT) {

@@ -57,7 +57,9 @@ public final class ModelVersion {
                 : GgufFolder.weights(model).map(List::of).orElseGet(() -> AtomicFiles.names(model).stream()
                         .filter(FILES.asMatchPredicate()).sorted().map(model::resolve).filter(Files::isRegularFile)
                         .toList());
-        return hash(files.stream().map(Crc::of).map(crc -> crc.size() + ":" + crc.value()).collect(Collectors.joining(" ")), DIGEST_DIGITS);
+        return hash(
+                files.stream().map(Crc::of).map(crc -> crc.size() + ":" + crc.value()).collect(Collectors.joining(" ")),
+                DIGEST_DIGITS);
     }
 
     static String hash(String text, int digits) {

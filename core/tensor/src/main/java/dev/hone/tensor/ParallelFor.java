@@ -59,6 +59,13 @@ public final class ParallelFor {
 
     public static boolean isInBriefPass() { return BRIEF_PASS.isBound(); }
 
+    /** Runs some work with all its loops and ops on this thread, because other threads have work of their own. */
+    public static void alone(Runnable work) { Alone.POOL.run(new SharedLoop(1, _ -> work.run()), 1); }
+
+    private static final class Alone {
+        static final LoopPool POOL = LoopPool.limiting();
+    }
+
     /** The number of threads that a loop would get now: 1 inside another loop. */
     public static int threads() { return SharedLoop.inside() ? 1 : Engine.threads(); }
 

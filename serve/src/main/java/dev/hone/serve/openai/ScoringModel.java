@@ -49,7 +49,7 @@ public final class ScoringModel implements AutoCloseable {
         this.batches = new SharedBatches<>(rows -> judgesSteps()
                 ? scorer.steps(rows)
                 : scorer.score(rows.stream().map(row -> row.sequence(0)).toList()), row -> row.sequence(0).length(),
-                BATCH_TOKENS);
+                BATCH_TOKENS, scorer.passes());
         this.tokenizer = text.tokenizer();
         this.window = Math.max(2,
                 Families.window(text.folder(), model.classifier().window(model.backbone().longest())));

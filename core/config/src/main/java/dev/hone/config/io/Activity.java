@@ -38,7 +38,8 @@ public final class Activity {
     /** @param unit in the plural, such as "answers" */
     public static void count(long done, String unit) { OWN.get().add(done, unit); }
 
-    private synchronized void add(long done, String unit) {
+    /** As {@link #count}, for a thread that helps. */
+    public synchronized void add(long done, String unit) {
         if (!name.isEmpty()) { counts.merge(unit, done, Long::sum); }
     }
 

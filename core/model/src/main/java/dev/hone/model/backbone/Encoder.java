@@ -87,6 +87,9 @@ public final class Encoder extends Backbone {
         return !tape.isRecording() && isBrief(rows.tokens()) ? ParallelFor.briefPass(pass) : pass.get();
     }
 
+    /** Whether several threads may each run their own inference pass, which then needs hardly an op of libtorch. */
+    public boolean suitsThreads() { return isBrief(1); }
+
     /** As {@link CacheReader#isBrief}. The kernels of an encoder have neither rotary nor relative positions. */
     boolean isBrief(int tokens) {
         boolean plainLayers = spec.embedding().learnedPositions() && relative.isEmpty() && convolution.isEmpty()

@@ -97,14 +97,22 @@ public record PrefixSharing(int repeatsPerToken) {
 
     /** Applies {@code read} to all rows in micro-batches. The results have the order of the rows. */
     <R> List<R> read(List<Encoded> rows, int most, Function<List<Encoded>, List<R>> read) {
+        return read(rows, most, read, (count, body) -> IntStream.range(0, count).forEach(body));
+    }
+
+    /** @param loop runs a number of micro-batches, in any order and on any threads */
+    <R> List<R> read(List<Encoded> rows, int most, Function<List<Encoded>, List<R>> read,
+            BiConsumer<Integer, IntConsumer> loop) {
         List<Packed> packed = rows.stream().map(row -> Packer.batch(List.of(row))).toList();
         List<Integer> byLength = IntStream.range(0, rows.size()).boxed()
                 .sorted(Comparator.comparingInt(row -> rows.get(row).length())).toList();
-        Map<Integer, R> results = new TreeMap<>();
-        for (List<Integer> microbatch : cut(byLength, packed::get, most)) {
+        Map<Integer, R> results = new ConcurrentSkipListMap<>();
+        List<List<Integer>> microbatches = cut(byLength, packed::get, most);
+        loop.accept(microbatches.size(), index -> {
+            List<Integer> microbatch = microbatches.get(index);
             List<R> some = read.apply(microbatch.stream().map(rows::get).toList());
             for (int i = 0; i < microbatch.size(); i++) { results.put(microbatch.get(i), some.get(i)); }
-        }
+        });
         return List.copyOf(results.values());
     }
 

@@ -4,7 +4,9 @@ import module java.base;
 import dev.hone.config.io.Activity;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
@@ -20,7 +22,15 @@ import dev.hone.text.encode.Packer;
  * @param microbatchTokens maximum tokens in a forward pass; a longer row gets a separate pass
  */
 public record RewardScorer(RewardModel model, int microbatchTokens) {
+    /** Each thread needs this many tokens in a pass to repay its own reading of the weights. */
+    private static final int LEAST_PASS = 192;
+
     public ScoreMeaning meaning() { return model.meaning(); }
+
+    /** The number of passes that may run side by side. Unlike the threads of one pass, they never wait for each other. */
+    public int passes() {
+        return model.backbone() instanceof Encoder encoder && encoder.suitsThreads() ? ParallelFor.threads() : 1;
+    }
 
     /**
      * Scores each row.
@@ -58,8 +68,16 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
                 return distinct.size() - 1;
             }));
         }
-        List<double[]> scores = sharing().read(distinct, microbatchTokens,
-                batch -> read(batch, all -> model.scores(Tape.inference(), all, ForwardOptions.PLAIN, all.given())));
+        Activity activity = Activity.ofThisThread();
+        Function<List<Encoded>, List<double[]>> pass = batch -> read(batch, activity,
+                all -> model.scores(Tape.inference(), all, ForwardOptions.PLAIN, all.given()));
+        long tokens = distinct.stream().mapToLong(Encoded::length).sum();
+        int passes = tokens < 2 * LEAST_PASS ? 1 : passes();
+        // Each thread gets at least two passes, so that all end together.
+        long share = Math.min(tokens / 2, microbatchTokens) / passes;
+        List<double[]> scores = passes > 1 && share >= LEAST_PASS
+                ? sharing().read(distinct, (int) share, pass, ParallelFor::each)
+                : sharing().read(distinct, microbatchTokens, pass);
         return order.stream().map(place -> scores.get(place).clone()).toList();
     }
 
@@ -108,7 +126,8 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
 
     private List<List<double[]>> tokens(List<Encoded> batch) {
         List<double[]> all = normalised(
-                read(batch, rows -> model.tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN)));
+                read(batch, Activity.ofThisThread(),
+                        rows -> model.tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN)));
         List<List<double[]>> scores = new ArrayList<>();
         int from = 0;
         for (Encoded row : batch) {
@@ -118,10 +137,10 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
         return scores;
     }
 
-    private List<double[]> read(List<Encoded> batch, Function<TokenBatch, Tensor> forward) {
+    private List<double[]> read(List<Encoded> batch, Activity activity, Function<TokenBatch, Tensor> forward) {
         try (Scope scope = Scope.open()) {
             List<double[]> scores = byRow(forward.apply(sharing().input(Packer.batch(batch), model.backbone())));
-            Activity.count(batch.size(), "scores");
+            activity.add(batch.size(), "scores");
             return scores;
         }
     }

@@ -337,7 +337,8 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
             String name = storedName(part.name()).orElseThrow();
             stored.blocks(name, device)
                     .ifPresent(matrix -> blocks
-                            .add(new QuantisedWeight.Part(part.name(), checked(part, Packing.replace(matrix, cache)), false)));
+                            .add(new QuantisedWeight.Part(part.name(), checked(part, Packing.replace(matrix, cache)),
+                                    false)));
             stored.giveBack(name);
         }
         QuantisedWeight weight = new QuantisedWeight(blocks);

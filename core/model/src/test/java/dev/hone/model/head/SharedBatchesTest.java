@@ -1,9 +1,11 @@
 package dev.hone.model.head;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.tensor.ParallelFor;
 import org.junit.jupiter.api.Test;
 
 class SharedBatchesTest {
@@ -21,7 +23,7 @@ class SharedBatchesTest {
 
     /** Its thread computes a first call, which has waited for no other. */
     private SharedBatches<String, Integer> busy(int mostTokens) {
-        SharedBatches<String, Integer> batches = new SharedBatches<>(this::lengths, String::length, mostTokens);
+        SharedBatches<String, Integer> batches = new SharedBatches<>(this::lengths, String::length, mostTokens, 1);
         var unused = batches.submit(List.of("first"));
         begun.join();
         return batches;
@@ -38,6 +40,29 @@ class SharedBatchesTest {
                     List.of(15));
             assertThat(computed).containsExactly(List.of("first"), List.of("a", "bb", "ccc"),
                     List.of("longer than all"));
+        }
+    }
+
+    /** Both batches of the crowd must run at the same time, or neither passes the barrier. */
+    @Test
+    void aCrowdGetsABatchOnEachCoreAfterTheBatchThatHasAllCores() {
+        CyclicBarrier both = new CyclicBarrier(2);
+        List<Integer> threads = new CopyOnWriteArrayList<>();
+        try (SharedBatches<String, Integer> batches = new SharedBatches<>(texts -> {
+            if (texts.size() > 1) {
+                threads.add(ParallelFor.threads());
+                assertThatCode(() -> both.await(60, TimeUnit.SECONDS)).doesNotThrowAnyException();
+            }
+            return lengths(texts);
+        }, String::length, 100, 2)) {
+            var unused = batches.submit(List.of("first"));
+            begun.join();
+            var calls = IntStream.range(0, 8).mapToObj(n -> batches.submit(List.of("x".repeat(n)))).toList();
+            assertThat(computed).hasSize(1);
+            released.complete(null);
+            assertThat(calls.stream().map(call -> call.join().getFirst())).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+            assertThat(computed).extracting(List::size).containsExactly(1, 4, 4);
+            assertThat(threads).containsExactly(1, 1);
         }
     }
 

@@ -81,7 +81,8 @@ public final class TextClassifier implements AutoCloseable {
         this.window = window;
         this.encoder = model.encoder(text.tokenizer(), text.template(), EncodeOptions.of(window));
         this.classes = model.labelNames();
-        this.batches = new SharedBatches<>(new RewardScorer(model, batchTokens)::score, Encoded::length, batchTokens);
+        RewardScorer scorer = new RewardScorer(model, batchTokens);
+        this.batches = new SharedBatches<>(scorer::score, Encoded::length, batchTokens, scorer.passes());
     }
 
     /** The classes of a model or an adapter; empty if the folder has no classifier. */

@@ -10,12 +10,14 @@ import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.head.SharedBatches;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.testkit.TinyReward;
 import dev.hone.text.encode.Encoded;
@@ -65,6 +67,30 @@ class ScorerArithmeticTest {
                     within(5e-3));
             assertThat(scores(mixed, texts)).isNotEqualTo(scores(wide, texts)).containsExactly(scores(wide, texts),
                     within(5e-3));
+        }
+    }
+
+    @Test
+    void passesSideBySideGiveTheScoresOfSingleTexts() {
+        Random random = new Random(2);
+        List<Encoded> texts = random.ints(120, 3, 40)
+                .mapToObj(length -> new Encoded(random.ints(length, 1, 50).toArray(), new float[length])).toList();
+        int before = Engine.threads();
+        Engine.threads(2);
+        try (RewardModel model = ScorerArithmetic.of(ComputeDType.FP32, folder, Device.CPU).open(folder,
+                WeightFormat.AUTO)) {
+            RewardScorer scorer = new RewardScorer(model, 1024);
+            assertThat(scorer.passes()).isEqualTo(2);
+            double[] single = texts.stream().flatMapToDouble(text -> DoubleStream.of(scores(model, List.of(text))))
+                    .toArray();
+            assertThat(scores(model, texts)).containsExactly(single, within(1e-5));
+            try (var batches = new SharedBatches<>(scorer::score, Encoded::length, 1024, scorer.passes())) {
+                assertThat(texts.stream().map(text -> batches.submit(List.of(text))).toList().stream()
+                        .flatMapToDouble(call -> DoubleStream.of(call.join().getFirst())).toArray())
+                        .containsExactly(single, within(1e-5));
+            }
+        } finally {
+            Engine.threads(before);
         }
     }
 

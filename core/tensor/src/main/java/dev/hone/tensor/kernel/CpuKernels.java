@@ -82,7 +82,8 @@ final class CpuKernels extends ReferenceKernels {
         }
     }
 
-    @Override public Tensor narrowed(Tensor x) { return readsRows(x) ? RowKernels.narrowed(x) : super.narrowed(x); }
+    @Override
+    public Tensor narrowed(Tensor x) { return readsRows(x) ? RowKernels.narrowed(x) : super.narrowed(x); }
 
     @Override public Tensor gelu(Tensor x) {
         return x.dtype() == DType.FLOAT32 && readsRows(x) ? RowKernels.gelu(x) : super.gelu(x);

@@ -19,7 +19,6 @@ public final class MatrixKernels {
     private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(
             FunctionDescriptor.ofVoid(Collections.nCopies(11, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new)));
 
-    private final MemorySegment pack;
     private final MemorySegment rows;
     private final MemorySegment arrange;
     private final MemorySegment panels;
@@ -29,7 +28,6 @@ public final class MatrixKernels {
     private final Optional<MemorySegment> narrowDirect;
 
     public MatrixKernels(SymbolLookup library) {
-        this.pack = library.findOrThrow("hone_pack");
         this.rows = library.findOrThrow("hone_rows");
         this.arrange = library.findOrThrow("hone_arrange");
         this.panels = library.findOrThrow("hone_panels");
@@ -50,17 +48,6 @@ public final class MatrixKernels {
 
     /** Whether {@link #panels} can multiply rows in bfloat16, and {@link #narrowDirect} exists. */
     public boolean multipliesBfloat16() { return narrowDirect.isPresent(); }
-
-    /**
-     * Packs a range of tiles.
-     *
-     * @param source rows of floating-point numbers, or of Q8_0 blocks for a layout of 8 bits; they need no padding
-     * @param exponents the bits of the exponents in a word of numbers, or of scales
-     * @param infinite a long that becomes 1 if a number or a scale is not finite
-     */
-    public void pack(long layout, long weights, long source, long from, long end, int exponents, long infinite) {
-        call(pack, layout, weights, source, from, end, exponents, infinite);
-    }
 
     /** Writes the 16 padded rows of the tile that begins with a row, in float32 or, if {@code narrow}, bfloat16. */
     public void rows(long layout, long weights, long row, boolean narrow, long to) {

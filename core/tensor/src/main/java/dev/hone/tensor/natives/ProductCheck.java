@@ -41,14 +41,20 @@ final class ProductCheck {
         return numbers;
     }
 
+    private static float[] tiles(float[] weights) {
+        float[] tiles = new float[TILES * TILE * INPUTS];
+        for (int i = 0; i < weights.length; i++) {
+            tiles[(i / INPUTS / TILE * INPUTS + i % INPUTS) * TILE + i / INPUTS % TILE] = weights[i];
+        }
+        return tiles;
+    }
+
     private static float[] product(MatrixKernels kernels, float[] x, float[] weights) {
         try (Arena arena = Arena.ofConfined()) {
             long layout = arena.allocateFrom(JAVA_LONG, LAYOUT).address();
-            long packed = arena.allocate(TILES * TILE_BYTES, Long.BYTES).address();
+            long packed = arena.allocateFrom(JAVA_FLOAT, tiles(weights)).address();
             long arranged = arena.allocate(JAVA_FLOAT, MatrixKernels.ROW_BLOCK * INPUTS).address();
             MemorySegment y = arena.allocate(JAVA_FLOAT, ROWS * OUTPUTS);
-            kernels.pack(layout, packed, arena.allocateFrom(JAVA_FLOAT, weights).address(), 0, TILES, 0,
-                    arena.allocate(JAVA_LONG).address());
             kernels.arrange(arena.allocateFrom(JAVA_FLOAT, x).address(), INPUTS, ROWS, INPUTS, Float.BYTES, arranged,
                     0);
             kernels.panels(new MatrixKernels.Operands(layout, packed, arranged, ROWS, y.address(), OUTPUTS), 0, OUTPUTS,

@@ -38,7 +38,7 @@ enum Encoding {
     static int upperShift(int column) { return (column & 1) * 16 + (column & 14); }
 
     /** The bits of a word that are all set in a NaN or an infinity; 0 for codes. */
-    int exponents() {
+    private int exponents() {
         return switch (this) {
             case FLOAT8 -> 0x7f7f7f7f;
             case FLOAT16 -> 0x7c007c00;

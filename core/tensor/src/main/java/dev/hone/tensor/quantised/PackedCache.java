@@ -6,14 +6,14 @@ import module java.base;
 import dev.hone.tensor.gguf.GgmlType;
 
 /**
- * Keeps packed matrices of GGUF files in a folder, because reading them is faster than packing them in Java. A file's
+ * Keeps packed matrices of GGUF files in a folder, because reading them is faster than packing them. A file's
  * name has checksums of the source's blocks, so no file is stale. It ends with a checksum of its name and its tiles. A
  * damaged or missing file only costs time.
  */
 public final class PackedCache {
     /** Must grow with each change of the tiles' content. */
     private static final int FORMAT = 1;
-    private static final long LEAST_BYTES = 1 << 18;
+    private static final long LEAST_BYTES = 1 << 16;
     private static final Duration KEPT = Duration.ofDays(14);
     /** Bytes of the disk that stay free for models and checkpoints. */
     private static final long RESERVE = 20L << 30;
@@ -57,7 +57,7 @@ public final class PackedCache {
             ByteBuffer ending = ByteBuffer.allocate(Long.BYTES);
             if (!fill(in, bytes, ending)) { return Optional.empty(); }
             long size = layout.tileBytes();
-            PackedMatrix matrix = TileWriter.fill(layout, new int[0], layout.tiles(), (memory, from,
+            PackedMatrix matrix = TileWriter.fill(layout, new int[0], (memory, from,
                     end) -> fill(in, from * size, memory.asSlice(from * size, (end - from) * size).asByteBuffer()));
             if (matrix.isFinite() && ending.flip().equals(ending(file, matrix.memory().asSlice(0, bytes)))) {
                 boolean _ = file.toFile().setLastModified(System.currentTimeMillis());

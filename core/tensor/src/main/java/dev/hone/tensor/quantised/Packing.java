@@ -35,7 +35,8 @@ public final class Packing {
         if (!matrix.device().isCpu()) { return Optional.empty(); }
         return switch (matrix) {
             case PackedMatrix _ -> Optional.empty();
-            case BlockMatrix blocks -> Optional.of(blocks.type().isQuantised() ? blocks(blocks, cache) : numbers(blocks));
+            case BlockMatrix blocks ->
+                Optional.of(blocks.type().isQuantised() ? blocks(blocks, cache) : numbers(blocks));
             case GroupedMatrix grouped -> grouped(grouped);
             case Nf4Matrix _,Int8Matrix _ -> matrix.codeReader().flatMap(reader -> scaled(matrix, reader));
         };
@@ -74,10 +75,6 @@ public final class Packing {
                 table.length > 0 || integers == Encoding.INT8 ? 0 : -type.lowest(), scales,
                 type.hasOffsets() ? Offsets.ADDED : Offsets.NONE, levels);
         MemorySegment memory = matrix.codes().memory();
-        Optional<PackedMatrix> packed = type == GgmlType.Q8_0
-                ? TileWriter.packNatively(layout, memory)
-                : Optional.empty();
-        if (packed.isPresent()) { return packed.get(); }
         int size = Math.toIntExact(matrix.codes().size(1));
         ThreadLocal<byte[]> buffers = ThreadLocal.withInitial(() -> new byte[size]);
         Supplier<PackedMatrix> pack = () -> TileWriter.pack(layout, (index, row) -> {
@@ -169,8 +166,8 @@ public final class Packing {
     private static PackedMatrix numbers(Encoding encoding, MemorySegment memory, long rows, long columns) {
         int size = Math.toIntExact(columns * encoding.bits / Byte.SIZE);
         PackedLayout layout = PackedLayout.symmetric(encoding, rows, columns, UNIT, Scales.NONE);
-        return TileWriter.packNatively(layout, memory).orElseGet(() -> TileWriter.pack(layout,
-                (index, row) -> MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, row.codes(), 0, size)));
+        return TileWriter.pack(layout,
+                (index, row) -> MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, row.codes(), 0, size));
     }
 
     /** Packs a dense matrix on the CPU. It gets 16 bits for a weight if that changes no value, otherwise 32. */

@@ -10,8 +10,6 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.natives.MatrixKernels;
-import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.PackedLayout.Offsets;
 import dev.hone.tensor.quantised.PackedLayout.Scales;
 
@@ -21,8 +19,6 @@ final class TileWriter {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long EACH_BYTE = 0x0101010101010101L;
-    /** While a program starts, waiting for another thread takes longer than packing this many bytes in C. */
-    private static final long NATIVE_TASK_BYTES = 1 << 20;
 
     private final PackedLayout layout;
     private final Row row;
@@ -60,36 +56,11 @@ final class TileWriter {
 
     /** @param order as {@link PackedMatrix#order} */
     static PackedMatrix pack(PackedLayout layout, int[] order, RowSource source) {
-        return fill(layout, order, layout.tiles(), (memory, from, end) -> {
+        return fill(layout, order, (memory, from, end) -> {
             TileWriter writer = new TileWriter(layout);
             for (long index = from; index < end; index++) { writer.write(source, index, memory); }
             return writer.finite;
         });
-    }
-
-    /**
-     * Packs rows of floating-point numbers or of Q8_0 blocks in the C kernels. They are at full speed at once, while the
-     * JVM would still compile this class when a small model is loaded.
-     *
-     * @return empty without the kernels, or if the rows need padding
-     */
-    static Optional<PackedMatrix> packNatively(PackedLayout layout, MemorySegment rows) {
-        Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        if (kernels.isEmpty() || layout.tiles() == 0 || layout.paddedColumns() != layout.columns()) {
-            return Optional.empty();
-        }
-        int exponents = (layout.encoding() == Encoding.INT8 ? Encoding.FLOAT16 : layout.encoding()).exponents();
-        int tasks = Math.clamp(rows.byteSize() / NATIVE_TASK_BYTES, 1, layout.tiles());
-        MemorySegment structure = layout.structure();
-        return Optional.of(fill(layout, new int[0], tasks, (memory, from, end) -> {
-            try (Arena arena = Arena.ofConfined()) {
-                MemorySegment infinite = arena.allocate(ValueLayout.JAVA_LONG);
-                kernels.get().pack(structure.address(), memory.address(), rows.address(), from, end, exponents,
-                        infinite.address());
-                Reference.reachabilityFence(structure);
-                return infinite.get(ValueLayout.JAVA_LONG, 0) == 0;
-            }
-        }));
     }
 
     /** Writes a range of tiles, and returns whether their weights are finite. */
@@ -98,13 +69,13 @@ final class TileWriter {
         boolean write(MemorySegment memory, long from, long end);
     }
 
-    static PackedMatrix fill(PackedLayout layout, int[] order, int mostTasks, TileRange range) {
+    static PackedMatrix fill(PackedLayout layout, int[] order, TileRange range) {
         try (Scope scope = Scope.open()) {
             Tensor tiles = Tensors.empty(DType.UINT8, Device.CPU, layout.tiles(), layout.tileBytes());
             MemorySegment memory = tiles.memory();
             CLibrary.preferHugePages(memory);
             AtomicBoolean finite = new AtomicBoolean(true);
-            int tasks = Math.min(mostTasks, 2 * ParallelFor.threads());
+            int tasks = Math.min(layout.tiles(), 2 * ParallelFor.threads());
             ParallelFor.each(tasks, task -> {
                 long from = (long) task * layout.tiles() / tasks;
                 if (!range.write(memory, from, (task + 1L) * layout.tiles() / tasks)) { finite.set(false); }

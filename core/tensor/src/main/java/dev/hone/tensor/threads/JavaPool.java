@@ -19,8 +19,8 @@ final class JavaPool implements LoopPool {
     }
 
     @Override public void run(SharedLoop loop, int threads) {
-        if (Helpers.runBetweenOps(loop, () -> runPart(loop), threads - 1)) { return; }
-        runPart(loop); // the loop of another thread has the other cores
+        if (threads > 1 && Helpers.runBetweenOps(loop, () -> runPart(loop), threads - 1)) { return; }
+        runPart(loop); // other work has the other cores
         loop.finish();
     }
 

@@ -14,10 +14,13 @@ public interface LoopPool {
         return switch (openMp) {
             case GNU -> loaded("gomp").stream().flatMap(library -> library.find("GOMP_parallel").stream()).findFirst()
                     .<LoopPool>map(GompPool::new).orElseGet(() -> new JavaPool(List.of()));
-            case LLVM -> new JavaPool(loaded("[gi]?omp"));
+            case LLVM -> limiting();
             case MICROSOFT -> new JavaPool(List.of());
         };
     }
+
+    /** A pool that limits the ops to one thread also if a loop has no further threads. */
+    static LoopPool limiting() { return new JavaPool(loaded("[gi]?omp")); }
 
     /** The libraries whose names in JavaCPP start with a pattern. */
     private static List<SymbolLookup> loaded(String name) {

@@ -62,7 +62,6 @@ public final class ProductReference {
                 if (layout.encoding() == Encoding.BFLOAT16 && kernels.multipliesBfloat16()) {
                     for (int rows : new int[]{1, 3, 5, 8, 11, 15}) { matrix.narrowProducts(rows); }
                 }
-                matrix.pack();
             } catch (AssertionError wrong) {
                 throw new AssertionError(layout.toString(), wrong);
             }
@@ -156,29 +155,5 @@ public final class ProductReference {
             kernels.arrange(buffers.address(x), x.length / rows, rows, columns, Float.BYTES, to, first);
         }
         return to;
-    }
-
-    /** Packs Q8_0 blocks or numbers in float16. The last scale or number is infinite. */
-    private void pack() {
-        boolean blocks = layout.encoding() == Encoding.INT8 && layout.scales() == Scales.FLOAT16;
-        if (!blocks && layout.encoding() != Encoding.FLOAT16) { return; }
-        float[] expected = new float[outputs * inputs];
-        MemorySegment source = buffers.allocate(2L * expected.length);
-        ByteBuffer bytes = source.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
-        int group = blocks ? 32 : 1;
-        for (int i = 0; i < expected.length; i++) {
-            float number = i + group < expected.length ? i / group + 1 : Float.POSITIVE_INFINITY;
-            byte code = (byte) (blocks ? buffers.random.nextInt() : 1);
-            if (i % group == 0) { bytes.putShort(Float.floatToFloat16(number)); }
-            if (blocks) { bytes.put(code); }
-            expected[i] = number * code;
-        }
-        MemorySegment infinite = buffers.allocate(Long.BYTES);
-        kernels.pack(structure.address(), packed.address(), source.address(), 0, layout.tiles(),
-                Encoding.FLOAT16.exponents(), infinite.address());
-        read();
-        boolean equal = IntStream.range(0, expected.length)
-                .allMatch(i -> Float.compare(expected[i], weights[i / inputs][i % inputs]) == 0);
-        buffers.require("pack", expected.length, equal && infinite.get(ValueLayout.JAVA_LONG, 0) == 1, "other weights");
     }
 }
