@@ -22,7 +22,7 @@ def python(folder: Path) -> Path:
     if not installed.exists() or installed.read_bytes() != REQUIREMENTS.read_bytes():
         print(f"installing TRL into {environment}", file=sys.stderr)
         run(sys.executable, "-m", "venv", environment)
-        run(environment / "bin/pip", "install", "--no-compile", "-r", REQUIREMENTS)
+        run(environment / "bin/pip", "install", "-r", REQUIREMENTS)
         installed.write_bytes(REQUIREMENTS.read_bytes())
     return environment / "bin/python"
 
