@@ -22,7 +22,7 @@ Row = dict[str, Any]
 BENCH = Path(__file__).resolve().parent
 MODEL, ENCODER = PUBLISHER + SMALL, "cross-encoder/ms-marco-MiniLM-L6-v2"
 # A weight needs two operations for a token in a forward pass. Backward needs two more, or four with its own gradient.
-WEIGHTS, ENCODER_WEIGHTS, TOY_WEIGHTS = 135e6, 10.6e6, 0.98e6
+WEIGHTS, TOY_WEIGHTS = 135e6, 0.98e6
 NEW_TOKENS = 32
 # Both sides take these settings, and train once on each row.
 EPOCH: Row = {"per_device_train_batch_size": 8, "num_train_epochs": 1}
@@ -58,9 +58,8 @@ COMMANDS = {
     "quickstart": Command("quickstart --out {out}", operations=6 * TOY_WEIGHTS),
     "doctor": Command("doctor"),
     "data": Command(f"data {{data}} --model {MODEL}", "pairs", (8, 2000)),
-    "train, a classifier": Command(
-        f"train --model {CLASSIFIER} {FILES}", "labels", (154, 1540), "", 2 * ENCODER_WEIGHTS
-    ),
+    # The peer only encodes the texts, which a head needs at least.
+    "train, a classifier": Command(f"train --model {CLASSIFIER} {FILES}", "labels", (154, 1540), "classify"),
     "train, a language model": Command(f"train --model {MODEL} {FILES}", "answers", (24, 400), "", 4 * WEIGHTS),
     "rlhf": Command(f"rlhf --model {MODEL} --preferences {{data}} --out {{out}}", "pairs", (100, 800), "", 4 * WEIGHTS),
     "annotate": Command(f"annotate {FILES} --task write", "prompts", (8, 300)),
