@@ -314,9 +314,9 @@ class LauncherTest {
 
     /** The JVM prints each compile command before "quiet" to standard output, and follows the last value of an option. */
     @Test
-    void theOptimisingCompilerStartsLateUnlessTheUserNeedsIt() throws Exception {
+    void theOptimisingCompilerStartsLateUnlessTheUserOrAServerNeedsIt() throws Exception {
         environment.put("JAVA_HOME", jdk("good", "25").toString());
-        assertThat(hone("serve").out()).contains("<-XX:Tier4CompileThreshold=150000>");
+        assertThat(hone("serve").out()).doesNotContain("Tier4");
         environment.put("HONE_JAVA_OPTS", "-XX:Tier4CompileThreshold=7");
         assertThat(hone("sft").out()).containsSubsequence("<-XX:CompileCommand=quiet>",
                 "<-XX:Tier4CompileThreshold=150000>", "tensor.kernel.*::*,0.1>", "<-XX:Tier4CompileThreshold=7>");
