@@ -88,7 +88,7 @@ public final class Encoder extends Backbone {
     }
 
     /** Whether several threads may each run their own inference pass, which then needs hardly an op of libtorch. */
-    public boolean suitsThreads() { return isBrief(1); }
+    public boolean suitsThreads() { return isBrief(1) && sharded().isEmpty(); }
 
     /** As {@link CacheReader#isBrief}. The kernels of an encoder have neither rotary nor relative positions. */
     boolean isBrief(int tokens) {

@@ -23,6 +23,8 @@ public final class SharedBatches<T, R> implements AutoCloseable {
     private final Queue<Call<T, R>> waiting = new ArrayDeque<>();
     private final List<Batch<T, R>> running = new ArrayList<>();
     private final ExecutorService threads;
+    /** The tasks of {@link #threads}. Each takes batches until none is left for it. */
+    private int workers;
 
     /** @param alone whether it uses only one core */
     private record Batch<T, R>(boolean alone, List<Call<T, R>> calls) {}
@@ -52,9 +54,15 @@ public final class SharedBatches<T, R> implements AutoCloseable {
         synchronized (this) {
             if (threads.isShutdown()) { throw new CancellationException("the model is closed"); }
             waiting.add(call);
-            threads.execute(this::work);
+            addWorker();
         }
         return call.results;
+    }
+
+    private synchronized void addWorker() {
+        if (workers == passes || threads.isShutdown()) { return; }
+        threads.execute(this::work);
+        workers++;
     }
 
     private void work() {
@@ -66,6 +74,8 @@ public final class SharedBatches<T, R> implements AutoCloseable {
                 } else {
                     compute(batch.calls);
                 }
+            } catch (RuntimeException | Error failure) { // of the pool itself
+                batch.calls.forEach(call -> call.results.completeExceptionally(failure));
             } finally {
                 synchronized (this) {
                     running.remove(batch);
@@ -74,8 +84,14 @@ public final class SharedBatches<T, R> implements AutoCloseable {
         }
     }
 
-    /** Empty if no call waits, or if the calls must wait for a running batch. Its thread takes them afterwards. */
     private synchronized Optional<Batch<T, R>> next() {
+        Optional<Batch<T, R>> batch = take();
+        if (batch.isEmpty()) { workers--; }
+        return batch;
+    }
+
+    /** Empty if no call waits, or if the calls must wait for a running batch. Its thread takes them afterwards. */
+    private Optional<Batch<T, R>> take() {
         while (!waiting.isEmpty() && waiting.element().results.isDone()) { waiting.remove(); }
         if (waiting.isEmpty()) { return Optional.empty(); }
         int open = waiting.size() + running.stream().mapToInt(batch -> batch.calls.size()).sum();
@@ -92,7 +108,7 @@ public final class SharedBatches<T, R> implements AutoCloseable {
         }
         if (calls.isEmpty()) { return Optional.empty(); }
         running.add(new Batch<>(alone, calls));
-        if (alone && !waiting.isEmpty() && !threads.isShutdown()) { threads.execute(this::work); }
+        if (alone && !waiting.isEmpty()) { addWorker(); }
         return Optional.of(running.getLast());
     }
 
