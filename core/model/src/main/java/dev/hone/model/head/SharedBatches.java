@@ -23,7 +23,7 @@ public final class SharedBatches<T, R> implements AutoCloseable {
     private final Queue<Call<T, R>> waiting = new ArrayDeque<>();
     private final List<Batch<T, R>> running = new ArrayList<>();
     private final ExecutorService threads;
-    /** The tasks of {@link #threads}. Each takes batches until none is left for it. */
+    /** The number of queued and running tasks. A task ends when it gets no further batch. */
     private int workers;
 
     /** @param alone whether it uses only one core */
