@@ -1,5 +1,7 @@
 package dev.hone.tensor;
 
+import static dev.hone.tensor.Tensors.as;
+
 import module java.base;
 import org.bytedeco.pytorch.Dispatcher;
 import org.bytedeco.pytorch.DoubleOptional;
@@ -146,9 +148,10 @@ public final class Native {
         MetaOps.requireTogether("rmsNorm", x, weight);
         if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
         DType type = wider(x, weight);
-        try (TensorOptional factors = new TensorOptional(weight.as(type).raw());
+        try (TensorOptional factors = new TensorOptional(as(type, weight).raw());
                 DoubleOptional least = new DoubleOptional(epsilon)) {
-            return Tensor.wrap(torch.rms_norm(x.as(type).raw(), new long[]{x.size(-1)}, factors, least)).as(x.dtype());
+            return as(x.dtype(),
+                    Tensor.wrap(torch.rms_norm(as(type, x).raw(), new long[]{x.size(-1)}, factors, least)));
         }
     }
 
@@ -157,11 +160,12 @@ public final class Native {
         MetaOps.requireTogether("layerNorm", x, weight);
         if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
         DType type = wider(x, weight);
-        try (TensorOptional factors = new TensorOptional(weight.as(type).raw());
-                TensorOptional shift = bias.map(given -> new TensorOptional(given.as(type).raw()))
+        try (TensorOptional factors = new TensorOptional(as(type, weight).raw());
+                TensorOptional shift = bias.map(given -> new TensorOptional(as(type, given).raw()))
                         .orElseGet(TensorOptional::new)) {
-            return Tensor.wrap(torch.layer_norm(x.as(type).raw(), new long[]{x.size(-1)}, factors, shift, epsilon,
-                    false)).as(x.dtype());
+            return as(x.dtype(),
+                    Tensor.wrap(torch.layer_norm(as(type, x).raw(), new long[]{x.size(-1)}, factors, shift, epsilon,
+                            false)));
         }
     }
 

@@ -448,9 +448,6 @@ public final class Tensor implements AutoCloseable {
     /** Converts the element type. Does not copy if the tensor already has it. */
     public Tensor to(DType dtype) { return wrap(raw().to(Types.of(dtype))); }
 
-    /** As {@link #to(DType)}, but returns this handle if it has the type. That saves a call of libtorch. */
-    public Tensor as(DType dtype) { return dtype() == dtype ? this : to(dtype); }
-
     public Tensor to(Device device) {
         MetaOps.moved(this, device);
         return wrap(raw().to(Types.device(device), raw().scalar_type()));

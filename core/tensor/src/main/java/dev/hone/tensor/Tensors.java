@@ -121,6 +121,11 @@ public final class Tensors {
         return Tensor.wrap(torch.from_blob(pointer, shape, Types.options(dtype, Device.CPU)));
     }
 
+    /** As {@link Tensor#to(DType)}, but returns the same handle if it has the type. That saves a call of libtorch. */
+    public static Tensor as(DType dtype, Tensor tensor) {
+        return tensor.dtype() == dtype ? tensor : tensor.to(dtype);
+    }
+
     /** Concatenates along an existing axis. */
     public static Tensor cat(List<Tensor> parts, int axis) {
         try (TensorVector vector = vector(parts)) {

@@ -9,6 +9,7 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.QuantisedOps;
@@ -333,7 +334,7 @@ public final class Linear {
         return inOut ? stored : stored.t();
     }
 
-    public static Tensor as(Parameter parameter, DType dtype) { return parameter.value().as(dtype); }
+    public static Tensor as(Parameter parameter, DType dtype) { return Tensors.as(dtype, parameter.value()); }
 
     Stream<ModuleWeight> weights() { return Stream.concat(Stream.of(weight), bias.stream()); }
 

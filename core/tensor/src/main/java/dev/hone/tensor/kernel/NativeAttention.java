@@ -1,5 +1,7 @@
 package dev.hone.tensor.kernel;
 
+import static dev.hone.tensor.Tensors.as;
+
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
@@ -67,14 +69,14 @@ final class NativeAttention implements Attention {
                     "attention of " + rows.describe() + ": expected " + columns
                             + " columns in float32 or bfloat16 on the CPU");
         }
-        return matrix.as(DType.FLOAT32);
+        return as(DType.FLOAT32, matrix);
     }
 
     @Override public Kernels.Result attend(Tensor rows, Call call) {
         Tensor qkv = call.keeps() ? rows.detach() : rows; // the caller may close its handle
-        return new Kernels.Result(Scope.tidy(() -> forward(checked(qkv, shape.width()), call.layer()).as(qkv.dtype())),
-                gradient -> List.of(Scope.tidy(() -> backward(checked(qkv, shape.width()),
-                        call.layer(), checked(gradient, shape.attended().count())).as(qkv.dtype()))));
+        return new Kernels.Result(Scope.tidy(() -> as(qkv.dtype(), forward(checked(qkv, shape.width()), call.layer()))),
+                gradient -> List.of(Scope.tidy(() -> as(qkv.dtype(), backward(checked(qkv, shape.width()),
+                        call.layer(), checked(gradient, shape.attended().count()))))));
     }
 
     private Tensor forward(Tensor qkv, int layer) {

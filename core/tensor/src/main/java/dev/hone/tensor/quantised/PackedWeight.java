@@ -106,15 +106,15 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
         if (!isUniform()) { return Tensors.cat(separately().map(part -> part.multiply(x, rounds)).toList(), 1); }
         Tensor ordered = parts.getFirst().inPackedOrder(x);
         Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        return (kernels.isPresent()
+        return Tensors.as(x.dtype(), kernels.isPresent()
                 ? new NativeProducts(kernels.get(), this).product(ordered, rounds)
-                : JavaProducts.product(this, ordered)).as(x.dtype());
+                : JavaProducts.product(this, ordered));
     }
 
     /** gradient [T, O] × weight → [T, I] in the type of the gradient. */
     public Tensor inputGradient(Tensor gradient) {
         requireRows(gradient, rows());
-        return Scope.tidy(() -> floatGradient(gradient).as(gradient.dtype()));
+        return Scope.tidy(() -> Tensors.as(gradient.dtype(), floatGradient(gradient)));
     }
 
     private Tensor floatGradient(Tensor gradient) {
