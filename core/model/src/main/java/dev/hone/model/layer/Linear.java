@@ -295,7 +295,10 @@ public final class Linear {
     /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
         if (narrows && x.dtype() == DType.FLOAT32 && x.size(0) > PackedWeight.FEW_ROWS) {
-            if (PackedWeight.isFastInBfloat16()) { return withPacked(packed -> packed.narrowProduct(x)).orElseThrow(); }
+            if (PackedWeight.isFastInBfloat16()) {
+                Kernels kernels = Kernels.of(x.device());
+                return Scope.tidy(() -> withPacked(packed -> packed.wideProduct(kernels.narrowed(x))).orElseThrow());
+            }
             if (!ParallelFor.isInBriefPass()) { // libtorch has the faster product
                 return Scope.tidy(() -> product(x.to(DType.BFLOAT16)).to(DType.FLOAT32));
             }

@@ -7,7 +7,6 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.natives.MatrixKernels;
 import dev.hone.tensor.natives.NativeKernels;
 
@@ -93,13 +92,12 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
     }
 
     /**
-     * As {@link #product} of dense weights and rows in float32, but both are rounded to bfloat16 first. It needs kernels
-     * that {@linkplain MatrixKernels#multipliesBfloat16 multiply this type}, and no op of libtorch.
+     * As {@link #product} of dense weights and rows in bfloat16, with a result in float32. It needs kernels that
+     * {@linkplain MatrixKernels#multipliesBfloat16 multiply this type}, and no op of libtorch.
      */
-    public Tensor narrowProduct(Tensor x) {
+    public Tensor wideProduct(Tensor x) {
         requireRows(x, columns());
-        return Scope.tidy(() -> new NativeProducts(NativeKernels.matrices().orElseThrow(), this)
-                .wideProduct(Kernels.of(x.device()).narrowed(x)));
+        return Scope.tidy(() -> new NativeProducts(NativeKernels.matrices().orElseThrow(), this).wideProduct(x));
     }
 
     private Tensor multiply(Tensor x, boolean rounds) {

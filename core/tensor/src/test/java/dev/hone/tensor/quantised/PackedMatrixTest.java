@@ -164,10 +164,11 @@ class PackedMatrixTest {
             Tensor x = RandomKey.of(2).normal(1, DType.FLOAT32, Device.CPU, 67, 300);
             Tensor expected = x.to(DType.BFLOAT16).to(DType.FLOAT32)
                     .matmul(dense.to(DType.BFLOAT16).to(DType.FLOAT32).t());
+            Tensor narrow = Kernels.of(Device.CPU).narrowed(x);
             try (PackedWeight weight = new PackedWeight(List.of(Packing.dense(dense)))) {
                 KernelSets.each(kernels -> {
                     if (NativeKernels.matrices().filter(MatrixKernels::multipliesBfloat16).isEmpty()) { return; }
-                    assertThat(error(weight.narrowProduct(x), expected)).as(kernels).isLessThan(EXACT);
+                    assertThat(error(weight.wideProduct(narrow), expected)).as(kernels).isLessThan(EXACT);
                 });
             }
         }
