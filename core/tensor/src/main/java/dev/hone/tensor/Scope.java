@@ -14,6 +14,7 @@ public final class Scope implements AutoCloseable {
 
     private final @Nullable Scope outer = INNERMOST.get();
     private final ArrayList<Tensor> owned = new ArrayList<>();
+    private final SpareMemory spare = outer == null ? new SpareMemory() : outer.spare;
     private final Thread thread = Thread.currentThread();
     private boolean closed;
 
@@ -76,6 +77,14 @@ public final class Scope implements AutoCloseable {
         return tensor;
     }
 
+    /** Uninitialised memory for a new tensor on the CPU. */
+    static PlainMemory memory(DType dtype, long[] shape) {
+        return INNERMOST.get() instanceof Scope scope ? scope.spare.take(dtype, shape) : PlainMemory.allocate(dtype, shape);
+    }
+
+    /** Whether the open scope keeps the memory of a closed tensor for a later one. */
+    static boolean spares(PlainMemory memory) { return INNERMOST.get() instanceof Scope scope && scope.spare.offer(memory); }
+
     static void born() { LIVE.incrementAndGet(); }
 
     static void died() { LIVE.decrementAndGet(); }
@@ -99,6 +108,7 @@ public final class Scope implements AutoCloseable {
         closed = true;
         if (outer == null) {
             INNERMOST.remove();
+            spare.free();
         } else {
             INNERMOST.set(outer);
         }

@@ -36,6 +36,11 @@ public final class Tensor implements AutoCloseable {
         MetaOps.made(raw);
     }
 
+    Tensor(PlainMemory memory) {
+        this(memory.raw);
+        this.plain = memory;
+    }
+
     public static Tensor wrap(org.bytedeco.pytorch.Tensor raw) { return Scope.adopt(new Tensor(raw)); }
 
     /** A tensor without a scope. */
@@ -47,7 +52,7 @@ public final class Tensor implements AutoCloseable {
         if (storage != null) {
             storage.close(values -> {
                 try (Tensor dense = Scope.owned(() -> rows(values, 0, size(0)))) {
-                    raw.set_data(dense.raw);
+                    raw.set_data(dense.raw());
                 }
             });
             compact = null;
@@ -72,8 +77,8 @@ public final class Tensor implements AutoCloseable {
     @Override public void close() {
         if (!closed) {
             closed = true;
+            if (!(plain instanceof PlainMemory known && Scope.spares(known))) { raw.close(); }
             plain = null;
-            raw.close();
             if (shard != null) { shard.close(); }
             if (compact != null) { compact.close(_ -> {}); }
             Scope.died();
@@ -581,11 +586,7 @@ public final class Tensor implements AutoCloseable {
         if (!isPlain()) {
             throw new IllegalStateException("memory() of " + describe() + ": expected a contiguous tensor on the cpu");
         }
-        return remember(dtype(), shape(), requiresGrad()).memory;
-    }
-
-    PlainMemory remember(DType dtype, long[] shape, boolean requiresGrad) {
-        return plain = new PlainMemory(handle(), dtype, shape, requiresGrad);
+        return (plain = new PlainMemory(handle(), dtype(), shape(), requiresGrad(), false)).memory;
     }
 
     /** Whether libtorch records the ops that read this tensor. */

@@ -25,9 +25,9 @@ public final class Tensors {
 
     /** Uninitialised memory. The caller must write every element. */
     public static Tensor empty(DType dtype, Device device, long... shape) {
-        Tensor tensor = Tensor.wrap(torch.empty(shape, Types.options(dtype, device), Types.ANY_FORMAT));
-        if (device.isCpu()) { tensor.remember(dtype, shape.clone(), false); }
-        return tensor;
+        return device.isCpu()
+                ? Scope.adopt(new Tensor(Scope.memory(dtype, shape)))
+                : Tensor.wrap(torch.empty(shape, Types.options(dtype, device), Types.ANY_FORMAT));
     }
 
     /**

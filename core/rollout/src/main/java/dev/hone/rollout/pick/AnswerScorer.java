@@ -39,6 +39,7 @@ public final class AnswerScorer implements BestOf.Scorer, AutoCloseable {
     private static final int UNLIMITED = 1 << 30;
 
     private final RewardModel model;
+    private final RewardScorer scorer;
     private final ExampleEncoder encoder;
     private final boolean hasTemplate;
     private final boolean judgesSteps;
@@ -47,12 +48,13 @@ public final class AnswerScorer implements BestOf.Scorer, AutoCloseable {
 
     private AnswerScorer(RewardModel model, ModelText text) {
         this.model = model;
+        this.scorer = new RewardScorer(model, BATCH_TOKENS);
         this.hasTemplate = text.template().isPresent();
         this.judgesSteps = model.meaning().kind() == ScoreMeaning.Kind.STEPS;
         this.window = Families.window(text.folder(), model.backbone().longest());
         this.encoder = model.encoder(text.tokenizer(), text.template(),
                 EncodeOptions.of(UNLIMITED).withStepSeparator(model.meaning().stepSeparator()));
-        this.batches = new SharedBatches<>(this::compute, row -> row.sequence(0).length(), BATCH_TOKENS, 1);
+        this.batches = new SharedBatches<>(this::compute, row -> row.sequence(0).length(), BATCH_TOKENS, scorer.passes());
     }
 
     /** @param input the setting {@code scorer_input} */
@@ -151,7 +153,6 @@ public final class AnswerScorer implements BestOf.Scorer, AutoCloseable {
 
     /** An answer with steps has the score of its worst step. */
     private List<Double> compute(List<Example> rows) {
-        RewardScorer scorer = new RewardScorer(model, BATCH_TOKENS);
         return judgesSteps
                 ? scorer.steps(rows).stream().map(steps -> Arrays.stream(steps).min().orElseThrow()).toList()
                 : scorer.score(rows.stream().map(row -> row.sequence(0)).toList()).stream()
