@@ -17,7 +17,8 @@ enum {
     DEPTH = 256,               /* products that are summed before they are added to the result */
     FLOAT_ROWS = LANES * 3 / 4, /* rows whose sums are in registers together */
     INTEGER_ROWS = LANES / 2,
-    DIRECT_ROWS = LANES < 16 ? 4 : 8, /* most rows that multiply weights as they are widened in registers */
+    DIRECT_ROWS = LANES < 16 ? 6 : 8, /* most rows that multiply weights as they are widened in registers */
+    FEWER_ROWS = DIRECT_ROWS * 5 / 6,
     MOST_ROWS = 64, /* rows of one call with integers */
     MOST_STEP = 64  /* inputs that are rounded with one factor */
 };
@@ -318,12 +319,12 @@ INLINE void direct(const int encoding, const int block, const Matrix *m, const c
                 }
                 UNROLLED for (int at = 0; at < bytes; at += LINE) prefetch(strips[0].tile, ahead + at);
                 UNROLLED for (int i = 0; i < 2 * pair_count; i++) {
-                    UNROLLED for (int h = 0; h < 2; h++) {
-                        floats weight = level(encoding, m, left + h * apart, i);
-                        if (encoding == FLOAT8) weight *= scales[h];
-                        UNROLLED for (int r = 0; r < block; r++) {
-                            sums[2 * r + h] = accumulate(all(lines[r][input + i]), weight, sums[2 * r + h]);
-                        }
+                    floats low = level(encoding, m, left, i), high = level(encoding, m, left + apart, i);
+                    if (encoding == FLOAT8) low *= scales[0], high *= scales[1];
+                    UNROLLED for (int r = 0; r < block; r++) {
+                        const floats value = all(lines[r][input + i]);
+                        sums[2 * r] = accumulate(value, low, sums[2 * r]);
+                        sums[2 * r + 1] = accumulate(value, high, sums[2 * r + 1]);
                     }
                 }
                 ahead += pace * pair_count;
@@ -340,8 +341,8 @@ INLINE void direct_blocks(const int encoding, const Matrix *m, const char *data,
                           long stride, long column, long end, long adds) {
     const long blocks = (rows + DIRECT_ROWS - 1) / DIRECT_ROWS;
     if (rows <= 2) direct(encoding, 2, m, data, x, rows, y, stride, column, end, adds);
-    else if (DIRECT_ROWS == 4 || rows <= 4) direct(encoding, 4, m, data, x, rows, y, stride, column, end, adds);
-    else if (rows <= blocks * (DIRECT_ROWS - 2)) direct(encoding, DIRECT_ROWS - 2, m, data, x, rows, y, stride, column, end, adds);
+    else if (rows <= blocks * 4) direct(encoding, 4, m, data, x, rows, y, stride, column, end, adds);
+    else if (rows <= blocks * FEWER_ROWS) direct(encoding, FEWER_ROWS, m, data, x, rows, y, stride, column, end, adds);
     else direct(encoding, DIRECT_ROWS, m, data, x, rows, y, stride, column, end, adds);
 }
 

@@ -3,6 +3,9 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ScopeTest {
@@ -27,6 +30,52 @@ class ScopeTest {
         assertThatThrownBy(() -> Tensors.of(new float[]{1})).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("outside a Scope").hasMessageContaining("Scope.open()");
         assertThat(Scope.liveHandles()).isEqualTo(before);
+    }
+
+    @Test
+    void aSmallTensorGetsTheMemoryOfAClosedOneWithItsShapeAndType() {
+        try (Scope scope = Scope.open()) {
+            Tensor closed = Tensors.of(new float[]{1, 2, 3, 4}, 2, 2);
+            long address = closed.memory().address();
+            closed.close();
+            assertThat(Tensors.of(new float[]{5, 6, 7, 8}, 4, 1).memory().address()).isNotEqualTo(address);
+            assertThat(Tensors.of(new long[]{5, 6, 7, 8}, 2, 2).memory().address()).isNotEqualTo(address);
+            Tensor next = Tensors.of(new float[]{5, 6, 7, 8}, 2, 2);
+            assertThat(next.memory().address()).isEqualTo(address);
+            assertThat(Tensors.of(new float[4], 2, 2).memory().address()).isNotEqualTo(address);
+            assertThat(next.add(1).toFloats()).containsExactly(6, 7, 8, 9);
+            assertThatThrownBy(closed::toFloats).hasMessageContaining("after it was closed");
+        }
+    }
+
+    @Test
+    void aViewKeepsItsValuesAfterItsTensorIsClosed() {
+        try (Scope scope = Scope.open()) {
+            Tensor view = Scope.tidy(() -> {
+                Tensor whole = Tensors.of(new float[]{1, 2, 3, 4});
+                Tensor part = whole.narrow(0, 1, 2);
+                whole.memory().setAtIndex(ValueLayout.JAVA_FLOAT, 1, 9);
+                return part;
+            });
+            Tensors.of(new float[4]);
+            assertThat(view.toFloats()).containsExactly(9, 3);
+        }
+    }
+
+    @Test
+    void spareMemoryIsBoundedAndFreedWithTheOutermostScope() {
+        List<PlainMemory> given = new ArrayList<>();
+        try (Scope scope = Scope.open()) {
+            for (int length = 1; length <= 100; length++) {
+                given.add(Scope.memory(DType.FLOAT32, new long[]{length}));
+                new Tensor(given.getLast()).close();
+            }
+            given.add(Scope.memory(DType.FLOAT32, new long[]{1 << 20}));
+            new Tensor(given.getLast()).close();
+            assertThat(given.getLast().raw.isNull()).isTrue();
+            assertThat(given).filteredOn(memory -> !memory.raw.isNull()).hasSize(32);
+        }
+        assertThat(given).allMatch(memory -> memory.raw.isNull());
     }
 
     @Test
