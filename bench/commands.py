@@ -60,8 +60,14 @@ COMMANDS = {
     "data": Command(f"data {{data}} --model {MODEL}", "pairs", (8, 2000)),
     # The peer only encodes the texts, which a head needs at least.
     "train, a classifier": Command(f"train --model {CLASSIFIER} {FILES}", "labels", (154, 1540), "classify"),
-    "train, a language model": Command(f"train --model {MODEL} {FILES}", "answers", (24, 400), "", 4 * WEIGHTS),
-    "rlhf": Command(f"rlhf --model {MODEL} --preferences {{data}} --out {{out}}", "pairs", (100, 800), "", 4 * WEIGHTS),
+    "train, a language model": Command(f"train --model {MODEL} {FILES}", "answers", (24, 120), "", 4 * WEIGHTS),
+    # With all its steps, RL would take longer than the rest of the table.
+    "rlhf with two steps of RL": Command(
+        f"rlhf --model {MODEL} --preferences {{data}} --out {{out}} --grpo.max_steps 2",
+        "pairs",
+        (40, 160),
+        operations=4 * WEIGHTS,
+    ),
     "annotate": Command(f"annotate {FILES} --task write", "prompts", (8, 300)),
     "board": Command("board {out}"),
     "evaluate": Command(
@@ -178,7 +184,7 @@ def commands(options: argparse.Namespace) -> Iterator[Row]:
     """The first round can include downloads and fill caches, which the median of three leaves out."""
     for name in options.commands:
         command = COMMANDS[name]
-        for size in command.sizes[: 1 if options.small else None]:
+        for size in {"small": command.sizes[:1], "large": command.sizes[1:]}.get(options.only, command.sizes):
             title = f"{name}, {size:,} row{'s' * (size > 1)}" if size else name
             for _ in range(options.rounds):
                 yield from ({"title": title, **row} for row in sides(command, size, options))

@@ -277,7 +277,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--recipes", nargs="+", default=[], help="prints what each build of Hone learns in them")
     names = list(commands.COMMANDS)
     parser.add_argument("--commands", nargs="+", choices=names, default=names, help="rows of the job commands")
-    parser.add_argument("--small", action="store_true", help="gives these commands only their small input")
+    parser.add_argument("--only", choices=("small", "large"), help="gives these commands only one of their inputs")
     parser.add_argument("--seed", type=int, default=0, help="draws the inputs of these commands")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")

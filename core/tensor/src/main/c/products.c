@@ -175,19 +175,6 @@ static void widen_rows(const Matrix *m, const char *data, long output, long inpu
     }
 }
 
-void hone_rows(const Matrix *m, const char *data, long output, long narrow, char *to) {
-    float square[TILE * UNIT] __attribute__((aligned(LINE)));
-    for (long input = 0; input < m->inputs; input += UNIT) {
-        widen_rows(m, data, output, input, square, UNIT);
-        for (long i = 0; i < TILE * UNIT; i += LANES) {
-            const long place = i / UNIT * m->inputs + input + i % UNIT;
-            const ints wide = *(ints *)(square + i);
-            if (narrow) *(bfloats *)(to + 2 * place) = narrowed((floats)wide);
-            else *(ints *)(to + 4 * place) = wide;
-        }
-    }
-}
-
 /* Writes or adds the sums of some rows, without the padding after the last column. */
 static void store(const floats *sums, long rows, long columns, long adds, float *y, long stride) {
     for (long row = 0; row < rows; row++, sums += 2, y += stride) {

@@ -33,7 +33,8 @@ final class PlainMemory {
     }
 
     static PlainMemory allocate(DType dtype, long[] shape) {
-        return new PlainMemory(torch.empty(shape, Types.options(dtype, Device.CPU), Types.ANY_FORMAT), dtype, shape.clone(), false, true);
+        return new PlainMemory(torch.empty(shape, Types.options(dtype, Device.CPU), Types.ANY_FORMAT), dtype,
+                shape.clone(), false, true);
     }
 
     /** Whether the tensor has this axis. Negative axes count from the end. */

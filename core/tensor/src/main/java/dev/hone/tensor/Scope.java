@@ -79,11 +79,15 @@ public final class Scope implements AutoCloseable {
 
     /** Uninitialised memory for a new tensor on the CPU. */
     static PlainMemory memory(DType dtype, long[] shape) {
-        return INNERMOST.get() instanceof Scope scope ? scope.spare.take(dtype, shape) : PlainMemory.allocate(dtype, shape);
+        return INNERMOST.get() instanceof Scope scope
+                ? scope.spare.take(dtype, shape)
+                : PlainMemory.allocate(dtype, shape);
     }
 
     /** Whether the open scope keeps the memory of a closed tensor for a later one. */
-    static boolean spares(PlainMemory memory) { return INNERMOST.get() instanceof Scope scope && scope.spare.offer(memory); }
+    static boolean spares(PlainMemory memory) {
+        return INNERMOST.get() instanceof Scope scope && scope.spare.offer(memory);
+    }
 
     static void born() { LIVE.incrementAndGet(); }
 

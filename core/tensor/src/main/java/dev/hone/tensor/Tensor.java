@@ -429,7 +429,7 @@ public final class Tensor implements AutoCloseable {
     /** Selects entries of an axis by int64 indices [N]. */
     public Tensor indexSelect(int axis, Tensor index) {
         Optional<Tensor> rows = axis == 0 ? withCompact(values -> values.select(index.toLongs())) : Optional.empty();
-        if (rows.isPresent()) { return rows.get().to(dtype()); }
+        if (rows.isPresent()) { return Tensors.as(dtype(), rows.get()); }
         MetaOps.requireTogether("indexSelect", this, index);
         return MetaOps.serve(this)
                 ? MetaOps.indexSelect(this, axis, index)
@@ -550,22 +550,16 @@ public final class Tensor implements AutoCloseable {
     /** The value of a tensor with one element, as a double. */
     public double item() { return raw().item_double(); }
 
-    public float[] toFloats() {
-        if (dtype() == DType.FLOAT32 && isPlain()) { return memory().toArray(ValueLayout.JAVA_FLOAT_UNALIGNED); }
-        try (Tensor host = hostCopy(DType.FLOAT32)) {
-            return host.memory().toArray(ValueLayout.JAVA_FLOAT);
-        }
-    }
+    public float[] toFloats() { return read(DType.FLOAT32, all -> all.toArray(ValueLayout.JAVA_FLOAT_UNALIGNED)); }
 
-    public double[] toDoubles() {
-        try (Tensor host = hostCopy(DType.FLOAT64)) {
-            return host.memory().toArray(ValueLayout.JAVA_DOUBLE);
-        }
-    }
+    public double[] toDoubles() { return read(DType.FLOAT64, all -> all.toArray(ValueLayout.JAVA_DOUBLE_UNALIGNED)); }
 
-    public long[] toLongs() {
-        try (Tensor host = hostCopy(DType.INT64)) {
-            return host.memory().toArray(ValueLayout.JAVA_LONG);
+    public long[] toLongs() { return read(DType.INT64, all -> all.toArray(ValueLayout.JAVA_LONG_UNALIGNED)); }
+
+    private <T> T read(DType type, Function<MemorySegment, T> reader) {
+        if (dtype() == type && isPlain()) { return reader.apply(memory()); }
+        try (Tensor host = hostCopy(type)) {
+            return reader.apply(host.memory());
         }
     }
 

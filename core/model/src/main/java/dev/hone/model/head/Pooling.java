@@ -6,10 +6,10 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
-import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Kernels;
 
 /** Selects the hidden state that represents a sequence. Sequences are packed, so padding has no influence. */
 public enum Pooling {
@@ -83,27 +83,9 @@ public enum Pooling {
     }
 
     private static Tensor means(Tape tape, Tensor hidden, int[] starts) {
-        int sequences = starts.length - 1;
-        int tokens = starts[sequences];
-        int[] owners = new int[tokens];
-        float[] shares = new float[sequences];
-        for (int n = 0; n < sequences; n++) {
-            Arrays.fill(owners, starts[n], starts[n + 1], n);
-            shares[n] = 1f / (starts[n + 1] - starts[n]);
-        }
-        var wide = hidden.dtype().wide();
-        Tensor owner = TokenBatch.index(owners, hidden.device());
-        Tensor share = Scope.tidy(() -> Tensors.of(shares, sequences, 1).to(wide).to(hidden.device()));
-        Tensor means = Scope.tidy(() -> {
-            Tensor sums = Tensors.zeros(wide, hidden.device(), sequences, hidden.size(1));
-            sums.indexAddInPlace(0, owner, hidden.narrow(0, 0, tokens).to(wide));
-            return sums.mul(share);
-        });
-        return tape.record(means, gradient -> {
-            Tensor whole = Tensors.zerosLike(hidden);
-            whole.narrow(0, 0, tokens).copyFrom(gradient.mul(share).indexSelect(0, owner));
-            tape.addGradient(hidden, whole);
-        });
+        Kernels.Result means = Kernels.of(hidden.device()).means(hidden, starts);
+        return tape.record(means.value(),
+                gradient -> tape.addGradient(hidden, means.gradient().apply(gradient).getFirst()));
     }
 
     static void requireTokens(int[] starts) {

@@ -22,9 +22,10 @@ import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.autograd.Ops;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
@@ -347,7 +348,7 @@ public final class RewardModel implements Model {
         }
         if (pooling == Pooling.MEAN) {
             Tensor mean = pooling.pool(tape, hidden(tape, rows, options), starts);
-            return normalisesMean ? Ops.composed(tape, List.of(mean), inputs -> normalised(inputs.getFirst())) : mean;
+            return normalisesMean ? normalised(tape, mean) : mean;
         }
         int[] read = IntStream.range(0, sequences)
                 .map(n -> pooling == Pooling.LAST ? last(rows.packed(), n) : starts[n])
@@ -370,9 +371,12 @@ public final class RewardModel implements Model {
         return packed.index(sequence, position);
     }
 
-    private static Tensor normalised(Tensor rows) {
-        Tensor centred = rows.sub(rows.mean(1, true));
-        return centred.mul(centred.square().mean(1, true).add(1e-12).rsqrt());
+    /** A layer norm without weights. */
+    private static Tensor normalised(Tape tape, Tensor rows) {
+        Tensor ones = Tensors.full(1, rows.dtype(), rows.size(1)).to(rows.device());
+        Kernels.Result normed = Kernels.of(rows.device()).layerNorm(List.of(rows, ones), 1e-12);
+        return tape.record(normed.value(), rows,
+                gradient -> tape.addGradient(rows, normed.gradient().apply(gradient).getFirst()));
     }
 
     /** The raw scores at every given token, [T, labels] float32, for values, step rewards and token-level losses. */

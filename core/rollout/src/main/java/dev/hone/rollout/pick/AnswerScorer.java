@@ -54,7 +54,8 @@ public final class AnswerScorer implements BestOf.Scorer, AutoCloseable {
         this.window = Families.window(text.folder(), model.backbone().longest());
         this.encoder = model.encoder(text.tokenizer(), text.template(),
                 EncodeOptions.of(UNLIMITED).withStepSeparator(model.meaning().stepSeparator()));
-        this.batches = new SharedBatches<>(this::compute, row -> row.sequence(0).length(), BATCH_TOKENS, scorer.passes());
+        this.batches = new SharedBatches<>(this::compute, row -> row.sequence(0).length(), BATCH_TOKENS,
+                scorer.passes());
     }
 
     /** @param input the setting {@code scorer_input} */

@@ -85,6 +85,12 @@ final class CpuKernels extends ReferenceKernels {
     @Override
     public Tensor narrowed(Tensor x) { return readsRows(x) ? RowKernels.narrowed(x) : super.narrowed(x); }
 
+    @Override public Result means(Tensor x, int[] starts) {
+        return readsRows(x)
+                ? new Result(RowKernels.means(x, starts), gradient -> super.means(x, starts).gradient().apply(gradient))
+                : super.means(x, starts);
+    }
+
     @Override public Tensor gelu(Tensor x) {
         return x.dtype() == DType.FLOAT32 && readsRows(x) ? RowKernels.gelu(x) : super.gelu(x);
     }

@@ -149,6 +149,13 @@ public interface Kernels {
     /** x in bfloat16. */
     default Tensor narrowed(Tensor x) { return x.to(DType.BFLOAT16); }
 
+    /**
+     * The mean of each sequence's rows in x [T, D], in at least float32.
+     *
+     * @param starts [N+1] the first row of each sequence from 0 on, then the end of the last
+     */
+    Result means(Tensor x, int[] starts);
+
     /** x·Φ(x). */
     Tensor gelu(Tensor x);
 

@@ -59,6 +59,26 @@ class ReferenceKernels implements Kernels {
                 given -> Native.layerNorm(given.get(0), given.get(1), given.stream().skip(2).findFirst(), epsilon));
     }
 
+    @Override public Result means(Tensor x, int[] starts) {
+        int[] owners = new int[starts[starts.length - 1]];
+        float[] shares = new float[starts.length - 1];
+        for (int n = 0; n < shares.length; n++) {
+            Arrays.fill(owners, starts[n], starts[n + 1], n);
+            shares[n] = 1f / (starts[n + 1] - starts[n]);
+        }
+        Tensor owner = Tensors.indices(owners, x.device());
+        Tensor share = Scope.tidy(() -> Tensors.of(shares, shares.length, 1).to(x.dtype().wide()).to(x.device()));
+        return new Result(Scope.tidy(() -> {
+            Tensor sums = Tensors.zeros(share.dtype(), x.device(), shares.length, x.size(1));
+            sums.indexAddInPlace(0, owner, x.narrow(0, 0, owners.length).to(share.dtype()));
+            return sums.mul(share);
+        }), gradient -> {
+            Tensor whole = Tensors.zerosLike(x);
+            whole.narrow(0, 0, owners.length).copyFrom(gradient.mul(share).indexSelect(0, owner));
+            return List.of(whole);
+        });
+    }
+
     @Override public Tensor gelu(Tensor x) { return Tensor.wrap(torch.gelu(x.raw(), "none")); }
 
     @Override public Result swiglu(Tensor gateUp) {

@@ -74,6 +74,23 @@ final class RowKernels {
         });
     }
 
+    static Tensor means(Tensor x, int[] starts) {
+        Reader in = Reader.of(x);
+        int width = width(x);
+        return fill(Tensors.empty(DType.FLOAT32, x.device(), starts.length - 1, width), () -> {
+            float[] added = new float[width];
+            return (start, sum) -> {
+                int n = (int) (start / width);
+                Arrays.fill(sum, 0);
+                for (long row = starts[n]; row < starts[n + 1]; row++) {
+                    in.row(row * width, added, width);
+                    Lines.add(sum, added);
+                }
+                Lines.scale(sum, 0, width, 1f / (starts[n + 1] - starts[n]), 0);
+            };
+        });
+    }
+
     static Tensor narrowed(Tensor x) {
         Reader in = Reader.of(x);
         return fill(Tensors.empty(DType.BFLOAT16, x.device(), x.shape()),

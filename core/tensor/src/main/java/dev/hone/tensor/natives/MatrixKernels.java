@@ -19,7 +19,6 @@ public final class MatrixKernels {
     private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(
             FunctionDescriptor.ofVoid(Collections.nCopies(11, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new)));
 
-    private final MemorySegment rows;
     private final MemorySegment arrange;
     private final MemorySegment panels;
     private final MemorySegment direct;
@@ -28,7 +27,6 @@ public final class MatrixKernels {
     private final Optional<MemorySegment> narrowDirect;
 
     public MatrixKernels(SymbolLookup library) {
-        this.rows = library.findOrThrow("hone_rows");
         this.arrange = library.findOrThrow("hone_arrange");
         this.panels = library.findOrThrow("hone_panels");
         this.direct = library.findOrThrow("hone_direct");
@@ -48,11 +46,6 @@ public final class MatrixKernels {
 
     /** Whether {@link #panels} can multiply rows in bfloat16, and {@link #narrowDirect} exists. */
     public boolean multipliesBfloat16() { return narrowDirect.isPresent(); }
-
-    /** Writes the 16 padded rows of the tile that begins with a row, in float32 or, if {@code narrow}, bfloat16. */
-    public void rows(long layout, long weights, long row, boolean narrow, long to) {
-        call(rows, layout, weights, row, narrow ? 1 : 0, to, 0, 0);
-    }
 
     /**
      * Copies {@link #DEPTH} columns from {@code first} on into the order of {@link #panels}.

@@ -9,8 +9,6 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.natives.MatrixKernels;
-import dev.hone.tensor.natives.NativeKernels;
 
 /**
  * A frozen matrix on the CPU, in the layout that the products read. {@link Packing} builds it from every quantised format
@@ -83,36 +81,22 @@ public final class PackedMatrix implements QuantisedMatrix {
     public void read(long first, Tensor target) {
         requireTarget(first, target);
         long end = first + target.size(0);
-        Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        DType type = kernels.isPresent() && target.dtype() == DType.BFLOAT16 ? DType.BFLOAT16 : DType.FLOAT32;
-        boolean inPlace = kernels.isPresent() && type == target.dtype() && order.length == 0
-                && columns() == layout.paddedColumns();
-        long address = target.memory().address();
         MemorySegment memory = memory();
         ParallelFor.each(Math.toIntExact(Math.ceilDiv(end, TILE) - first / TILE), index -> {
             long start = (first / TILE + index) * TILE;
             long from = Math.max(first, start);
             long count = Math.min(end, start + TILE) - from;
-            if (inPlace && count == TILE) {
-                kernels.orElseThrow().rows(structure.address(), memory.address(), start, type == DType.BFLOAT16,
-                        address + (start - first) * columns() * type.bytes());
-                return;
-            }
             try (Scope scope = Scope.open()) {
-                Tensor rows = tile(kernels, memory, start).narrow(0, from - start, count).narrow(1, 0, columns());
+                Tensor rows = tile(memory, start).narrow(0, from - start, count).narrow(1, 0, columns());
                 target.narrow(0, from - first, count).copyFrom(inOriginalOrder(rows));
             }
         });
     }
 
     /** The padded rows of a tile, in float32. */
-    private Tensor tile(Optional<MatrixKernels> kernels, MemorySegment memory, long row) {
+    private Tensor tile(MemorySegment memory, long row) {
         Tensor values = Tensors.empty(DType.FLOAT32, Device.CPU, TILE, layout.paddedColumns());
         MemorySegment to = values.memory();
-        if (kernels.isPresent()) {
-            kernels.get().rows(structure.address(), memory.address(), row, false, to.address());
-            return values;
-        }
         TileReader reader = TileReader.of(layout, memory);
         for (int first = 0; first < columns(); first += TileReader.DEPTH) {
             int count = reader.widen(row / TILE, first);
@@ -121,24 +105,16 @@ public final class PackedMatrix implements QuantisedMatrix {
         return values.view(-1, TILE).t();
     }
 
-    /**
-     * Writes the weights of one row in float32.
-     *
-     * @param tile has room for the padded rows of a tile
-     */
-    void row(long row, MemorySegment tile, MemorySegment to) {
-        Objects.checkIndex(row, rows());
-        Optional<MatrixKernels> kernels = NativeKernels.matrices();
-        if (kernels.isPresent() && order.length == 0) {
-            kernels.get().rows(structure.address(), memory().address(), row / TILE * TILE, false, tile.address());
-            MemorySegment.copy(tile, row % TILE * layout.paddedColumns() * Float.BYTES, to, 0, to.byteSize());
-            return;
-        }
+    /** Gives the weights of single rows. It belongs to one thread, and each result is valid until the next one. */
+    LongFunction<float[]> rowReader() {
+        TileReader reader = new TileReader(layout, memory());
         float[] packed = new float[layout.columns()];
-        new TileReader(layout, memory()).row(row, packed);
         float[] values = order.length == 0 ? packed : new float[packed.length];
-        for (int i = 0; i < order.length; i++) { values[order[i]] = packed[i]; }
-        to.copyFrom(MemorySegment.ofArray(values));
+        return row -> {
+            reader.row(row, packed);
+            for (int i = 0; i < order.length; i++) { values[order[i]] = packed[i]; }
+            return values;
+        };
     }
 
     Tensor inPackedOrder(Tensor x) { return order.length == 0 ? x : x.indexSelect(1, Tensors.indices(order)); }

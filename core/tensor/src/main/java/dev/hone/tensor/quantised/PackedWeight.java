@@ -167,15 +167,14 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
 
     @Override public Tensor select(long[] indices) {
         Tensor rows = Tensors.empty(DType.FLOAT32, Device.CPU, indices.length, columns());
-        try (Scope scope = Scope.open()) {
-            Tensor tile = Tensors.empty(DType.FLOAT32, Device.CPU, PackedLayout.TILE, PackedLayout.padded(columns()));
-            long bytes = columns() * Float.BYTES;
-            for (int i = 0; i < indices.length; i++) {
-                long row = Objects.checkIndex(indices[i], rows());
-                int part = 0;
-                while (row >= parts.get(part).rows()) { row -= parts.get(part++).rows(); }
-                parts.get(part).row(row, tile.memory(), rows.memory().asSlice(i * bytes, bytes));
-            }
+        List<LongFunction<float[]>> readers = parts.stream().map(PackedMatrix::rowReader).toList();
+        int width = Math.toIntExact(columns());
+        for (int i = 0; i < indices.length; i++) {
+            long row = Objects.checkIndex(indices[i], rows());
+            int part = 0;
+            while (row >= parts.get(part).rows()) { row -= parts.get(part++).rows(); }
+            MemorySegment.copy(readers.get(part).apply(row), 0, rows.memory(), ValueLayout.JAVA_FLOAT, 4L * i * width,
+                    width);
         }
         return rows;
     }

@@ -82,6 +82,22 @@ class RowKernelsTest {
     }
 
     @Test
+    void meansLeaveOutThePaddingAndAgreeWithThePlainOps() {
+        try (Scope scope = Scope.open()) {
+            assertThat(FAST.means(Tensors.of(new float[]{1, 2, 3, 4, 5, 8, 9, 9}, 4, 2), new int[]{0, 1, 3}).value()
+                    .toFloats())
+                    .containsExactly(1, 2, 4, 6);
+            int[] starts = IntStream.rangeClosed(0, 40).map(n -> n * (n + 1) / 2).toArray();
+            for (DType type : List.of(DType.FLOAT32, DType.BFLOAT16)) {
+                Tensor x = normal(1, 832, 384).to(type);
+                Tensor means = FAST.means(x, starts).value();
+                assertThat(means.dtype()).isEqualTo(DType.FLOAT32);
+                assertThat(error(means, PLAIN.means(x, starts).value())).isLessThan(1e-6);
+            }
+        }
+    }
+
+    @Test
     void aTensorForgetsItsLayoutWhenItsMemoryIsReplaced() {
         try (Scope scope = Scope.open()) {
             Tensor x = Tensors.empty(DType.FLOAT32, Device.CPU, 4, 32);

@@ -57,8 +57,7 @@ public final class ProductReference {
                 PackedLayout.symmetric(Encoding.FLOAT32, 259, 13, 16, Scales.NONE))) {
             try {
                 ProductReference matrix = new ProductReference(kernels, buffers, layout);
-                matrix.rows();
-                for (int rows : new int[]{1, 2, 3, 4, 11}) { matrix.products(rows); }
+                for (int rows : new int[]{1, 2, 3, 4, 5, 7, 11, 16}) { matrix.products(rows); }
                 if (layout.encoding() == Encoding.BFLOAT16 && kernels.multipliesBfloat16()) {
                     for (int rows : new int[]{1, 3, 5, 8, 11, 15}) { matrix.narrowProducts(rows); }
                 }
@@ -88,18 +87,6 @@ public final class ProductReference {
                 for (int i = 0; i < count; i++) { weights[tile * TILE + i % TILE][first + i / TILE] = reader.panel[i]; }
             }
         }
-    }
-
-    private void rows() {
-        int width = layout.paddedColumns();
-        int last = (layout.tiles() - 1) * TILE;
-        MemorySegment wide = buffers.allocate(4L * TILE * width);
-        kernels.rows(structure.address(), packed.address(), last, false, wide.address());
-        buffers.compare("rows", wide, 0, i -> weights[last + i / width][i % width]);
-        MemorySegment narrow = buffers.allocate(2L * TILE * width);
-        kernels.rows(structure.address(), packed.address(), last, true, narrow.address());
-        short[] halves = narrow.toArray(ValueLayout.JAVA_SHORT);
-        buffers.compare("rows", wide, 0x1p-8, i -> Float.intBitsToFloat(halves[i] << 16));
     }
 
     private void products(int rows) {
@@ -150,7 +137,7 @@ public final class ProductReference {
     }
 
     private long arranged(float[] x, int rows, int columns) {
-        long to = buffers.allocate(4L * MatrixKernels.ROW_BLOCK * PackedLayout.padded(columns)).address();
+        long to = buffers.allocate(4L * (rows + MatrixKernels.ROW_BLOCK) * PackedLayout.padded(columns)).address();
         for (int first = 0; first < columns; first += MatrixKernels.DEPTH) {
             kernels.arrange(buffers.address(x), x.length / rows, rows, columns, Float.BYTES, to, first);
         }

@@ -38,7 +38,7 @@ public final class PlainTokens {
     }
 
     /** A text with the special tokens before it. */
-    int[] prompt(String text) { return concat(leading, tokenizer.encode(text)); }
+    int[] prompt(String text) { return text.isEmpty() ? leading.clone() : concat(leading, tokenizer.encode(text)); }
 
     /**
      * The tokens of a completion after the prompt's tokens, as the model sees them at inference. If the tokens of the
