@@ -44,9 +44,10 @@ def main(work: str, file: str, quantisation: str) -> None:
     answer(texts[0])
     print(flush=True)
     for line in sys.stdin:
+        threads, first, end = map(int, line.split())
         begun = time.perf_counter()
-        with ThreadPoolExecutor(int(line)) as pool:
-            list(pool.map(answer, texts))
+        with ThreadPoolExecutor(threads) as pool:
+            list(pool.map(answer, texts[first:end]))
         print(time.perf_counter() - begun, flush=True)
 
 

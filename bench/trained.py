@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ from processes import Dialogue, Server, converse, flags, read_rows, run, serve, 
 
 Row = dict[str, Any]
 BENCH = Path(__file__).resolve().parent
+SLICE = 125  # texts
 TOPICS = ["a lighthouse", "bread", "the moon", "a bicycle", "bees", "winter", "a library", "rivers", "chess", "sleep"]
 
 
@@ -144,10 +146,18 @@ def classifying(job: Classifying, options: argparse.Namespace) -> Iterator[Row]:
     rows = banking("test", options)[: job.texts]
     texts = [row["text"] for row in rows]
 
-    def measure(program: Dialogue, threads: int) -> Row:
-        seconds, *answers = program.ask(str(threads)).split("\t")
-        right = sum(answer == row["label"] for answer, row in zip(answers, rows, strict=False))
-        return {"texts_per_s": len(texts) / float(seconds), **({"accuracy": right / len(rows)} if answers else {})}
+    def measure(programs: dict[str, Dialogue], threads: int) -> Iterator[Row]:
+        """The sides take turns after each slice, because the speed of a shared host changes within seconds."""
+        seconds = dict.fromkeys(programs, 0.0)
+        answers: dict[str, list[str]] = {side: [] for side in programs}
+        for first, (side, program) in product(range(0, len(texts), SLICE), programs.items()):
+            time_taken, *found = program.ask(f"{threads} {first} {min(first + SLICE, len(texts))}").split("\t")
+            seconds[side] += float(time_taken)
+            answers[side] += found
+        for side, found in answers.items():
+            right = sum(answer == row["label"] for answer, row in zip(found, rows, strict=False))
+            accuracy = {"accuracy": right / len(rows)} if found else {}
+            yield {"side": side, "texts_per_s": len(texts) / seconds[side], **accuracy}
 
     for quantisation, loads in job.loads.items():
         with ExitStack() as stack:
@@ -158,10 +168,8 @@ def classifying(job: Classifying, options: argparse.Namespace) -> Iterator[Row]:
             for threads in loads:
                 title = f"classifier, {threads} thread{'s' * (threads > 1)}{', int8' * (quantisation == 'int8')}"
                 for turn in range(-1, options.rounds):  # the first turn only warms up
-                    for side, program in programs.items():
-                        measured = measure(program, threads)
-                        if turn >= 0:
-                            yield {"side": side, "title": title, **measured}
+                    measured = list(measure(programs, threads))
+                    yield from ({"title": title, **row} for row in measured if turn >= 0)
 
 
 def starting(job: Starting, file: Path, options: argparse.Namespace) -> Iterator[Row]:

@@ -17,6 +17,7 @@ import dev.hone.tensor.kernel.BlockwiseAdam;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.Int8Matrix;
+import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /** The part of a {@link GpuTrial} for ops that its models do not reach. */
@@ -61,8 +62,8 @@ record GpuOpTrial(Device device, DType dtype, Map<String, float[]> results) {
 
     private void quantised(Kernels kernels) {
         Tensor weight = RandomKey.of(1).normal(0.1, DType.FLOAT32, Device.CPU, 136, 128);
-        try (QuantisedMatrix nested = Kernels.nf4(weight, 64, true, device);
-                QuantisedMatrix plain = Kernels.nf4(weight, 32, false, device);
+        try (QuantisedMatrix nested = Nf4Matrix.quantise(weight, 64, true, device);
+                QuantisedMatrix plain = Nf4Matrix.quantise(weight, 32, false, device);
                 QuantisedMatrix bytes = Int8Matrix.quantise(weight, device)) {
             List<QuantisedMatrix> parts = List.of(nested, plain, bytes);
             put("product with quantised weights", kernels.quantisedProduct(values(5, 128), parts));

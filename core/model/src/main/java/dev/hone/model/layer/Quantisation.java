@@ -1,10 +1,10 @@
 package dev.hone.model.layer;
 
 import dev.hone.model.ModelException;
-import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.quantised.Int8Matrix;
+import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
@@ -49,7 +49,7 @@ public record Quantisation(Kind kind, int block, boolean nested) {
     QuantisedMatrix quantise(Tensor values, Device device) {
         return switch (kind) {
             case NONE, STORED -> throw new IllegalStateException(kind + " is not a quantisation method");
-            case NF4 -> Kernels.nf4(values, block, nested, device);
+            case NF4 -> Nf4Matrix.quantise(values, block, nested, device);
             case INT8 -> Int8Matrix.quantise(values, device);
         };
     }

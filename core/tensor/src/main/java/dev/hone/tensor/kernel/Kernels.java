@@ -4,13 +4,11 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.FastPath;
-import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.fused.FusedOps;
-import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
@@ -35,14 +33,6 @@ public interface Kernels {
 
     /** Returns the kernels for a GPU that use only some fast paths. */
     static Kernels with(Device gpu, Set<FastPath> paths) { return new CudaKernels(gpu, paths); }
-
-    /**
-     * {@link Nf4Matrix#quantise} with the fastest encoder for this processor; the codes are stored on {@code device}.
-     */
-    static Nf4Matrix nf4(Tensor values, int block, boolean nested, Device device) {
-        return Nf4Matrix.quantise(values, block, nested, device,
-                Machine.vectors() ? VectorNf4::encode : Nf4Matrix::encode);
-    }
 
     /**
      * The value of an op and its backward function.

@@ -36,18 +36,6 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         return Stream.concat(Stream.of(codes, scales), nesting.stream().map(Nesting::largest)).toList();
     }
 
-    /** Quantises values on the CPU. */
-    @FunctionalInterface
-    public interface Encoder {
-        /**
-         * Encodes {@code count} values of a flat tensor from {@code first}, which begins a block. Writes the scales of
-         * these blocks to their positions in {@code scales}.
-         *
-         * @return two codes per byte; an unused last nibble is 0
-         */
-        byte[] encode(Tensor flat, long first, int count, int block, float[] scales);
-    }
-
     /**
      * Quantises a matrix.
      *
@@ -57,7 +45,7 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
      * @param device target device of the codes
      * @throws IllegalArgumentException if the shape, type or block size is wrong, or a value is not finite
      */
-    public static Nf4Matrix quantise(Tensor values, int block, boolean nested, Device device, Encoder encoder) {
+    public static Nf4Matrix quantise(Tensor values, int block, boolean nested, Device device) {
         if (block < SMALLEST_BLOCK || block > LARGEST_BLOCK || Integer.bitCount(block) != 1) {
             throw new IllegalArgumentException("NF4 in blocks of " + block + ": expected a power of two from "
                     + SMALLEST_BLOCK + " to " + LARGEST_BLOCK);
@@ -71,10 +59,9 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
             ParallelFor.each(Math.toIntExact(Math.ceilDiv(count, Numbers.CHUNK)), chunk -> {
                 long first = (long) chunk * Numbers.CHUNK;
                 int size = (int) Math.min(Numbers.CHUNK, count - first);
-                byte[] bytes = encoder.encode(source.flat(), first, size, block, scales);
+                byte[] bytes = encode(source.read(first, size), block, scales, Math.toIntExact(first / block));
                 MemorySegment.copy(bytes, 0, written, ValueLayout.JAVA_BYTE, first / 2, (size + 1) / 2);
             });
-            for (float scale : scales) { Numbers.finite(scale); }
             Tensor placed = Scope.release(codes.to(device));
             return nested
                     ? nested(values, block, placed, scales)
@@ -83,10 +70,12 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         }
     }
 
-    /** The portable {@link Encoder}, which supports every type. */
-    public static byte[] encode(Tensor flat, long first, int count, int block, float[] scales) {
-        float[] numbers = new Numbers(flat).read(first, count);
-        int place = Math.toIntExact(first / block);
+    /**
+     * Encodes whole blocks, and writes their scales from {@code place} on.
+     *
+     * @return two codes per byte; an unused last nibble is 0
+     */
+    private static byte[] encode(float[] numbers, int block, float[] scales, int place) {
         byte[] codes = new byte[(numbers.length + 1) / 2];
         for (int from = 0; from < numbers.length; from += block) {
             int end = Math.min(numbers.length, from + block);

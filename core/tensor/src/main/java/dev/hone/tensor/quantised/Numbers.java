@@ -27,10 +27,6 @@ record Numbers(Tensor flat) {
     static float largest(float[] values, int from, int end) {
         float largest = 0;
         for (int i = from; i < end; i++) { largest = Math.max(largest, Math.abs(values[i])); }
-        return finite(largest);
-    }
-
-    static float finite(float largest) {
         if (!Float.isFinite(largest)) {
             throw new IllegalArgumentException("cannot quantise a matrix that contains NaN or infinity: expected finite"
                     + " numbers only. Check the file that it comes from");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
-import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
@@ -34,8 +33,8 @@ class QuantisedOpsTest {
         try (Scope scope = Scope.open()) {
             Tensor upper = random.normal(0.3, DType.FLOAT32, Device.CPU, first, inputs);
             Tensor lower = random.normal(0.3, DType.FLOAT32, Device.CPU, second, inputs);
-            try (Nf4Matrix nf4 = Kernels.nf4(upper, 64, true, Device.CPU);
-                    Nf4Matrix nf4Lower = Kernels.nf4(lower, 64, true, Device.CPU);
+            try (Nf4Matrix nf4 = Nf4Matrix.quantise(upper, 64, true, Device.CPU);
+                    Nf4Matrix nf4Lower = Nf4Matrix.quantise(lower, 64, true, Device.CPU);
                     Int8Matrix int8 = Int8Matrix.quantise(upper, Device.CPU);
                     Int8Matrix int8Lower = Int8Matrix.quantise(lower, Device.CPU)) {
                 compare(dtype, tokens, List.of(nf4, nf4Lower));

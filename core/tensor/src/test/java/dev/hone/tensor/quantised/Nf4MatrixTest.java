@@ -33,7 +33,7 @@ class Nf4MatrixTest {
     void codesAndScalesOfTheFixture(String name) {
         try (Fixture golden = fixture();
                 Scope scope = Scope.open();
-                Nf4Matrix matrix = Kernels.nf4(golden.get(name + ".x"), 64, false, Device.CPU)) {
+                Nf4Matrix matrix = Nf4Matrix.quantise(golden.get(name + ".x"), 64, false, Device.CPU)) {
             assertThat(bytes(matrix.codes())).isEqualTo(bytes(golden.get(name + ".packed")));
             assertThat(matrix.scales().toFloats())
                     .containsExactly(golden.get(name + ".absmax").toFloats());
@@ -47,7 +47,7 @@ class Nf4MatrixTest {
     void doubleQuantisationOfTheFixture(String name) {
         try (Fixture golden = fixture();
                 Scope scope = Scope.open();
-                Nf4Matrix matrix = Kernels.nf4(golden.get(name + ".x"), 64, true, Device.CPU)) {
+                Nf4Matrix matrix = Nf4Matrix.quantise(golden.get(name + ".x"), 64, true, Device.CPU)) {
             Nf4Matrix.Nesting nesting = matrix.nesting().orElseThrow();
             assertThat(bytes(matrix.scales())).isEqualTo(bytes(golden.get(name + ".dq_codes")));
             assertThat((double) nesting.mean()).isCloseTo(golden.get(name + ".dq_mean").item(),
@@ -74,14 +74,10 @@ class Nf4MatrixTest {
     void kernelAndPlainFormsAreTheSame(long rows, long columns, int block, boolean nested) {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(0.05, DType.FLOAT32, Device.CPU, rows, columns);
-            // float64 input takes the plain form of quantising
-            try (Nf4Matrix fast = Kernels.nf4(values, block, nested, Device.CPU);
-                    Nf4Matrix plain = Kernels.nf4(values.to(DType.FLOAT64), block, nested, Device.CPU)) {
-                assertThat(bytes(fast.codes())).isEqualTo(bytes(plain.codes()));
+            try (Nf4Matrix fast = Nf4Matrix.quantise(values, block, nested, Device.CPU)) {
                 for (DType dtype : new DType[]{DType.FLOAT32, DType.BFLOAT16}) {
                     Tensor composed = fast.dense(0, rows).to(dtype);
                     assertThat(QuantisedOps.dequantised(fast, dtype).toFloats()).isEqualTo(composed.toFloats());
-                    assertThat(QuantisedOps.dequantised(plain, dtype).toFloats()).isEqualTo(composed.toFloats());
                 }
                 assertThat(QuantisedOps.dequantised(fast, DType.FLOAT64).toFloats())
                         .isEqualTo(QuantisedOps.dequantised(fast, DType.FLOAT32).toFloats());
@@ -93,7 +89,7 @@ class Nf4MatrixTest {
     void rowsInPartsAreTheWhole() {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(0.05, DType.FLOAT32, Device.CPU, 200, 37);
-            try (Nf4Matrix matrix = Kernels.nf4(values, 64, true, Device.CPU)) {
+            try (Nf4Matrix matrix = Nf4Matrix.quantise(values, 64, true, Device.CPU)) {
                 Tensor whole = QuantisedOps.dequantised(matrix, DType.BFLOAT16);
                 assertThat(matrix.rowStep()).isEqualTo(64);
                 for (long first : new long[]{0, 64, 128}) {
@@ -112,11 +108,11 @@ class Nf4MatrixTest {
     void quantisingWhatWasDequantisedChangesNothing() {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(0.05, DType.FLOAT32, Device.CPU, 64, 192);
-            try (Nf4Matrix once = Kernels.nf4(values, 64, false, Device.CPU)) {
+            try (Nf4Matrix once = Nf4Matrix.quantise(values, 64, false, Device.CPU)) {
                 Tensor dense = QuantisedOps.dequantised(once, DType.FLOAT32);
                 // half of the widest gap between levels, of the largest magnitude
                 assertThat(dense.sub(values).abs().max().item()).isLessThan(0.152 * values.abs().max().item());
-                try (Nf4Matrix twice = Kernels.nf4(dense, 64, false, Device.CPU)) {
+                try (Nf4Matrix twice = Nf4Matrix.quantise(dense, 64, false, Device.CPU)) {
                     assertThat(bytes(twice.codes())).isEqualTo(bytes(once.codes()));
                     assertThat(QuantisedOps.dequantised(twice, DType.FLOAT32).toFloats())
                             .isEqualTo(dense.toFloats());
@@ -130,8 +126,8 @@ class Nf4MatrixTest {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(1, DType.BFLOAT16, Device.CPU, 4, 64);
             values.narrow(0, 1, 2).fill(0);
-            try (Nf4Matrix matrix = Kernels.nf4(values, 64, true, Device.CPU);
-                    Nf4Matrix none = Kernels.nf4(Tensors.zeros(DType.FLOAT32, 2, 64), 64, true, Device.CPU)) {
+            try (Nf4Matrix matrix = Nf4Matrix.quantise(values, 64, true, Device.CPU);
+                    Nf4Matrix none = Nf4Matrix.quantise(Tensors.zeros(DType.FLOAT32, 2, 64), 64, true, Device.CPU)) {
                 assertThat(QuantisedOps.dequantised(matrix, DType.FLOAT32).narrow(0, 1, 2).abs().max().item()).isZero();
                 assertThat(QuantisedOps.dequantised(matrix, DType.FLOAT32).select(0, 0).abs().max().item())
                         .isGreaterThan(0.5);
@@ -144,8 +140,8 @@ class Nf4MatrixTest {
     void bitsOfANumber() {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(1, DType.BFLOAT16, Device.CPU, 512, 1024);
-            try (Nf4Matrix whole = Kernels.nf4(values, 64, false, Device.CPU);
-                    Nf4Matrix nested = Kernels.nf4(values, 64, true, Device.CPU)) {
+            try (Nf4Matrix whole = Nf4Matrix.quantise(values, 64, false, Device.CPU);
+                    Nf4Matrix nested = Nf4Matrix.quantise(values, 64, true, Device.CPU)) {
                 assertThat(whole.bytes() * 8.0 / values.count()).isEqualTo(4.5);
                 assertThat(nested.bytes() * 8.0 / values.count()).isCloseTo(4.127, Offset.offset(1e-3));
             }
@@ -160,7 +156,7 @@ class Nf4MatrixTest {
             byte[][] codes = new byte[2][];
             for (int threads = 1; threads <= 2; threads++) {
                 Engine.threads(threads);
-                try (Nf4Matrix matrix = Kernels.nf4(values, 64, true, Device.CPU)) {
+                try (Nf4Matrix matrix = Nf4Matrix.quantise(values, 64, true, Device.CPU)) {
                     codes[threads - 1] = bytes(matrix.codes());
                 }
             }
@@ -177,7 +173,7 @@ class Nf4MatrixTest {
             Tensor values = random.normal(1, DType.FLOAT32, Device.CPU, 9, 50);
             values.narrow(0, 7, 1).narrow(1, 3, 1).fill(bad);
             for (DType dtype : new DType[]{DType.FLOAT32, DType.BFLOAT16, DType.FLOAT64}) {
-                assertThatThrownBy(() -> Kernels.nf4(values.to(dtype), 64, true, Device.CPU))
+                assertThatThrownBy(() -> Nf4Matrix.quantise(values.to(dtype), 64, true, Device.CPU))
                         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("NaN");
                 assertThatThrownBy(() -> Int8Matrix.quantise(values.to(dtype), Device.CPU))
                         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("NaN");
@@ -190,12 +186,12 @@ class Nf4MatrixTest {
         try (Scope scope = Scope.open()) {
             for (Tensor bad : new Tensor[]{Tensors.zeros(DType.FLOAT32, 8), Tensors.zeros(DType.FLOAT32, 2, 0),
                     Tensors.zeros(DType.INT64, 2, 2), Tensors.zeros(DType.FLOAT32, 2, 2, 2)}) {
-                assertThatThrownBy(() -> Kernels.nf4(bad, 64, true, Device.CPU))
+                assertThatThrownBy(() -> Nf4Matrix.quantise(bad, 64, true, Device.CPU))
                         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(bad.describe());
             }
             for (int block : new int[]{0, -64, 16, 48, 8192}) {
                 assertThatThrownBy(
-                        () -> Kernels.nf4(Tensors.zeros(DType.FLOAT32, 2, 2), block, true, Device.CPU))
+                        () -> Nf4Matrix.quantise(Tensors.zeros(DType.FLOAT32, 2, 2), block, true, Device.CPU))
                         .hasMessageContaining("blocks of " + block).hasMessageContaining("32 to 4096");
             }
         }
@@ -204,7 +200,7 @@ class Nf4MatrixTest {
     @Test
     void isNotReadAfterItWasClosed() {
         try (Scope scope = Scope.open()) {
-            Nf4Matrix matrix = Kernels.nf4(random.normal(1, DType.FLOAT32, Device.CPU, 70, 50), 64, true,
+            Nf4Matrix matrix = Nf4Matrix.quantise(random.normal(1, DType.FLOAT32, Device.CPU, 70, 50), 64, true,
                     Device.CPU);
             matrix.close();
             assertThatThrownBy(() -> QuantisedOps.dequantised(matrix, DType.FLOAT32)).hasMessageContaining("closed");
@@ -223,7 +219,7 @@ class Nf4MatrixTest {
     @Test
     void refusesATargetThatTheRowsDoNotFill() {
         try (Scope scope = Scope.open();
-                Nf4Matrix matrix = Kernels.nf4(Tensors.zeros(DType.FLOAT32, 4, 64), 64, false, Device.CPU)) {
+                Nf4Matrix matrix = Nf4Matrix.quantise(Tensors.zeros(DType.FLOAT32, 4, 64), 64, false, Device.CPU)) {
             for (Tensor target : List.of(Tensors.zeros(DType.FLOAT32, 4, 32), Tensors.zeros(DType.FLOAT32, 3, 64),
                     Tensors.zeros(DType.INT32, 1, 64), Tensors.zeros(DType.FLOAT64, 3, 64))) {
                 assertThatThrownBy(() -> Kernels.of(Device.CPU).dequantise(matrix, 2, target))

@@ -180,7 +180,7 @@ class PackedMatrixTest {
         try (Scope scope = Scope.open()) {
             Tensor ones = Tensors.full(-1, DType.FLOAT32, 8, 128);
             for (QuantisedMatrix source : List.of(Int8Matrix.quantise(ones, Device.CPU),
-                    Kernels.nf4(ones, 128, false, Device.CPU))) {
+                    Nf4Matrix.quantise(ones, 128, false, Device.CPU))) {
                 try (source; PackedWeight weight = packed(source)) {
                     KernelSets.each(
                             _ -> assertThat(weight.product(ones, true).sub(128).abs().max().item()).isLessThan(1e-3));
@@ -309,7 +309,7 @@ class PackedMatrixTest {
         String[] words = format.split(" ");
         return switch (words[0]) {
             case "gguf" -> blocks(GgmlType.valueOf(words[1]), rows);
-            case "nf4" -> Kernels.nf4(normal(rows, Long.parseLong(words[1])), 64, true, Device.CPU);
+            case "nf4" -> Nf4Matrix.quantise(normal(rows, Long.parseLong(words[1])), 64, true, Device.CPU);
             case "int8" -> Int8Matrix.quantise(normal(rows, Long.parseLong(words[1])), Device.CPU);
             default -> grouped(Levels.valueOf(words[1]), rows, words[0].equals("reordered"));
         };
