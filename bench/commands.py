@@ -65,7 +65,7 @@ COMMANDS = {
     "rlhf with two steps of RL": Command(
         f"rlhf --model {MODEL} --preferences {{data}} --out {{out}} --grpo.max_steps 2",
         "pairs",
-        (40, 160),
+        (100, 400),
         operations=4 * WEIGHTS,
     ),
     "annotate": Command(f"annotate {FILES} --task write", "prompts", (8, 300)),
