@@ -74,10 +74,13 @@ class Nf4MatrixTest {
     void kernelAndPlainFormsAreTheSame(long rows, long columns, int block, boolean nested) {
         try (Scope scope = Scope.open()) {
             Tensor values = random.normal(0.05, DType.FLOAT32, Device.CPU, rows, columns);
-            try (Nf4Matrix fast = Nf4Matrix.quantise(values, block, nested, Device.CPU)) {
+            try (Nf4Matrix fast = Nf4Matrix.quantise(values, block, nested, Device.CPU);
+                    Nf4Matrix wide = Nf4Matrix.quantise(values.to(DType.FLOAT64), block, nested, Device.CPU)) {
+                assertThat(bytes(fast.codes())).isEqualTo(bytes(wide.codes()));
                 for (DType dtype : new DType[]{DType.FLOAT32, DType.BFLOAT16}) {
                     Tensor composed = fast.dense(0, rows).to(dtype);
                     assertThat(QuantisedOps.dequantised(fast, dtype).toFloats()).isEqualTo(composed.toFloats());
+                    assertThat(QuantisedOps.dequantised(wide, dtype).toFloats()).isEqualTo(composed.toFloats());
                 }
                 assertThat(QuantisedOps.dequantised(fast, DType.FLOAT64).toFloats())
                         .isEqualTo(QuantisedOps.dequantised(fast, DType.FLOAT32).toFloats());
