@@ -15,8 +15,11 @@ import dev.hone.tensor.kernel.Vectors.Writer;
 final class RowKernels {
     /** The numbers of the result that a thread computes at once, at least. */
     private static final int PIECE = 8192;
-    /** The most pieces for each thread. Each piece allocates its buffers. */
+    /** The most pieces for each thread. */
     private static final int PIECES = 8;
+    /** A thread keeps buffers for this many widths at most. */
+    private static final int WIDTHS = 16;
+    private static final ThreadLocal<Map<Integer, float[][]>> BUFFERS = ThreadLocal.withInitial(HashMap::new);
 
     private RowKernels() {}
 
@@ -36,13 +39,27 @@ final class RowKernels {
         Writer out = Writer.of(y);
         ParallelFor.forRows(rows, pieces, piece -> {
             Kernel kernel = kernels.get();
-            float[] line = new float[width];
+            float[] line = buffer(0, width);
             for (long row = piece * rows / pieces; row < (piece + 1) * rows / pieces; row++) {
                 kernel.row(row * width, line);
                 out.row(row * width, line, width);
             }
         });
         return y;
+    }
+
+    /** One of this thread's four buffers of a width, with old numbers. Buffer 0 holds the result of {@link #fill}. */
+    static float[] buffer(int index, int width) {
+        Map<Integer, float[][]> kept = BUFFERS.get();
+        if (kept.size() > WIDTHS) { kept.clear(); }
+        return kept.computeIfAbsent(width, size -> new float[4][size])[index];
+    }
+
+    /** Copies a tensor of one row into a {@link #buffer}. */
+    static float[] buffer(int index, Reader row, int width) {
+        float[] line = buffer(index, width);
+        row.row(0, line, width);
+        return line;
     }
 
     static int width(Tensor x) { return Math.toIntExact(x.size(-1)); }
@@ -52,10 +69,14 @@ final class RowKernels {
     /** Adds one row to each row of x. */
     static void addRow(Tensor x, Tensor row) {
         Reader in = Reader.of(x);
-        float[] other = row.toFloats();
-        fill(x, () -> (start, line) -> {
-            in.row(start, line, line.length);
-            Lines.add(line, other);
+        Reader other = Reader.of(row);
+        int width = width(x);
+        fill(x, () -> {
+            float[] added = buffer(1, other, width);
+            return (start, line) -> {
+                in.row(start, line, width);
+                Lines.add(line, added);
+            };
         });
     }
 
@@ -65,7 +86,7 @@ final class RowKernels {
         Reader right = Reader.of(other);
         int width = width(x);
         return fill(like(x), () -> {
-            float[] added = new float[width];
+            float[] added = buffer(1, width);
             return (start, line) -> {
                 left.row(start, line, width);
                 right.row(start, added, width);
@@ -78,7 +99,7 @@ final class RowKernels {
         Reader in = Reader.of(x);
         int width = width(x);
         return fill(Tensors.empty(DType.FLOAT32, x.device(), starts.length - 1, width), () -> {
-            float[] added = new float[width];
+            float[] added = buffer(1, width);
             return (start, sum) -> {
                 int n = (int) (start / width);
                 Arrays.fill(sum, 0);
@@ -101,7 +122,7 @@ final class RowKernels {
         Reader in = Reader.of(x);
         int width = width(x);
         return fill(like(x), () -> {
-            float[] bell = new float[width];
+            float[] bell = buffer(1, width);
             return (start, line) -> {
                 in.row(start, line, width);
                 square(line, bell);
@@ -149,7 +170,7 @@ final class RowKernels {
 
     /** One row [gate | up] of SwiGLU. @param falling e^−gate */
     private record Gates(Reader in, float[] gate, float[] up, float[] falling) {
-        Gates(Reader in, int width) { this(in, new float[width], new float[width], new float[width]); }
+        Gates(Reader in, int width) { this(in, buffer(1, width), buffer(2, width), buffer(3, width)); }
 
         Gates read(long start) {
             in.row(start, gate, gate.length);

@@ -18,11 +18,16 @@ record RowNorm(Tensor x, Tensor weight, Optional<Tensor> bias, boolean centred, 
 
     Kernels.Result apply() {
         Reader in = Reader.of(x);
-        float[] factors = weight.toFloats();
-        float[] shifts = bias.map(Tensor::toFloats).orElse(new float[0]);
-        return new Kernels.Result(RowKernels.fill(RowKernels.like(x), () -> (start, line) -> {
-            scale(line, read(in, start, line), factors);
-            if (shifts.length > 0) { Lines.add(line, shifts); }
+        Reader weights = Reader.of(weight);
+        Optional<Reader> biases = bias.map(Reader::of);
+        int width = RowKernels.width(x);
+        return new Kernels.Result(RowKernels.fill(RowKernels.like(x), () -> {
+            float[] factors = RowKernels.buffer(1, weights, width);
+            Optional<float[]> shifts = biases.map(row -> RowKernels.buffer(2, row, width));
+            return (start, line) -> {
+                scale(line, read(in, start, line), factors);
+                if (shifts.isPresent()) { Lines.add(line, shifts.get()); }
+            };
         }), this::backward);
     }
 
