@@ -373,7 +373,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     /** Whether padded rows would only cost time. They help libraries that make a kernel for each shape. */
     @Internal
     public boolean needsNoPadding() {
-        return device.isCpu() && dtype == DType.FLOAT32
+        return (device.isCpu() && dtype == DType.FLOAT32 || CheckpointSource.packsDense(dtype, device))
                 && (linears().anyMatch(Linear::isPacked) || !quantised().isEmpty());
     }
 

@@ -13,7 +13,6 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.QuantisedOps;
-import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.PackedCache;
 import dev.hone.tensor.quantised.PackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
@@ -28,8 +27,8 @@ import dev.hone.tensor.safetensors.TensorInfo;
  * tensors, wrong shapes and unused tensors are collected and reported together. If several ranks will share the model,
  * the layers' matrices can {@linkplain #leaving stay} in the file.
  *
- * <p>On a CPU, matrices are packed as they are read. Dense ones keep their stored type as {@linkplain Tensor#compact
- * compact} tensors, until something changes them.
+ * <p>On a CPU, matrices are packed as they are read. Dense ones are {@linkplain Tensor#compact compact} tensors until
+ * something changes them. In float32, they keep their stored type.
  */
 public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private static final int LISTED_PROBLEMS = 12;
@@ -155,9 +154,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     @Override
     public Parameter make(List<Part> parts, Start start) { return compact(parts).orElseGet(() -> make(parts, dtype)); }
 
-    /** Whether the dense matrices and tables of a frozen model take the bytes of their files, and need no copy to generate. */
-    public static boolean keepsStoredType(DType computed, Device device) {
-        return device.isCpu() && computed == DType.FLOAT32 && NativeKernels.isLoaded();
+    /** Whether the dense matrices and tables of a frozen model are packed, and so need no copy to generate. */
+    public static boolean packsDense(DType computed, Device device) {
+        return device.isCpu() && PackedWeight.takesAllRows(computed);
     }
 
     /** Packs a matrix in its stored type or format. Empty if it should be an ordinary tensor. */
@@ -168,7 +167,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         if (owner != Owner.MODEL || DENSE.isBound() || !device.isCpu() || shape.length != 2 || !present) {
             return Optional.empty();
         }
-        boolean packsDense = keepsStoredType(dtype, device) && shape[0] * shape[1] >= LEAST_PACKED
+        boolean packsDense = packsDense(dtype, device) && shape[0] * shape[1] >= LEAST_PACKED
                 && Math.min(shape[0], shape[1]) >= 16;
         List<PackedMatrix> matrices = new ArrayList<>();
         PackedWeight weight = new PackedWeight(matrices);
@@ -194,12 +193,14 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
                 QuantisedMatrix codes = keepsBlocks ? stored.blocks(name, device).orElse(null) : null) {
             packed = codes != null
                     ? Packing.of(codes, cache)
-                    : packsDense ? Optional.of(Packing.dense(stored.read(name))) : Optional.empty();
+                    : packsDense ? Optional.of(Packing.dense(rounded(stored.read(name)))) : Optional.empty();
         }
         stored.giveBack(name);
         packed.ifPresent(matrix -> checked(part, matrix));
         return packed;
     }
+
+    private Tensor rounded(Tensor matrix) { return dtype == DType.BFLOAT16 ? Tensors.as(dtype, matrix) : matrix; }
 
     private QuantisedMatrix checked(Part part, QuantisedMatrix matrix) {
         if (matrix instanceof PackedMatrix packed && !packed.isFinite()) { broken.add(part.name()); }

@@ -108,7 +108,7 @@ class PackedModelTest {
     @ParameterizedTest
     @CsvSource({"5, 1", "16, 3", "40, 21"})
     void aPackedAdapterDecodesLikeItsFactors(int rank, int rows) {
-        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+        assumeTrue(CheckpointSource.packsDense(DType.FLOAT32, Device.CPU), "no C kernels");
         save(DType.BFLOAT16);
         try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU);
                 Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(rank, 3 * rank), "base", 1);
@@ -144,7 +144,7 @@ class PackedModelTest {
     void aPackedCopyInBfloat16DecodesLikeItsMatricesAndFactors(int rank, int rows) {
         assumeTrue(PackedWeight.isFastInBfloat16(), "no C kernels for bfloat16");
         save(DType.BFLOAT16);
-        try (Decoder model = Decoder.load(folder, DType.BFLOAT16, Device.CPU);
+        try (Decoder model = CheckpointSource.dequantising(() -> Decoder.load(folder, DType.BFLOAT16, Device.CPU));
                 Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(rank, 3 * rank), "base", 1);
                 Scope scope = Scope.open()) {
             Tensor base = nextLogits(model, rows);
@@ -163,9 +163,10 @@ class PackedModelTest {
 
     /** Many prompts are divided among threads. A window hides the common beginning from the last tokens. */
     @ParameterizedTest
-    @CsvSource({"llama, 3", "llama, 60", "mistral, 9", "gemma2, 9"})
-    void promptsThatBeginAlikeAreReadLikeSingleOnes(String family, int count) {
-        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+    @CsvSource({"llama, 3, FLOAT32, 1e-4", "llama, 60, FLOAT32, 1e-4", "mistral, 9, FLOAT32, 1e-4",
+            "gemma2, 9, FLOAT32, 1e-4", "llama, 60, BFLOAT16, 0.04"})
+    void promptsThatBeginAlikeAreReadLikeSingleOnes(String family, int count, DType type, double tolerance) {
+        assumeTrue(CheckpointSource.packsDense(type, Device.CPU), "libtorch multiplies this type");
         try (Decoder random = Decoder.random(HubConfig.parse("""
                 {"model_type": "%s", "hidden_size": 256, "num_hidden_layers": 2, "num_attention_heads": 4,
                  "num_key_value_heads": 2, "head_dim": 64, "intermediate_size": 256, "vocab_size": 256,
@@ -174,10 +175,10 @@ class PackedModelTest {
         }
         List<int[]> prompts = IntStream.range(0, count).mapToObj(i -> IntStream.range(0, 20 + i % 7 * 5)
                 .map(position -> position < 10 + i % 3 * 5 ? position : (i + position) % 256).toArray()).toList();
-        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU); Scope scope = Scope.open()) {
+        try (Decoder model = Decoder.load(folder, type, Device.CPU); Scope scope = Scope.open()) {
             assertThat(model.needsNoPadding()).isTrue();
             Tensor single = Tensors.cat(prompts.stream().map(prompt -> twoStates(model, List.of(prompt))).toList(), 0);
-            assertThat(error(twoStates(model, prompts), single)).isLessThan(1e-4);
+            assertThat(error(twoStates(model, prompts), single)).isLessThan(tolerance);
         }
     }
 
@@ -208,12 +209,12 @@ class PackedModelTest {
     @ParameterizedTest
     @CsvSource({"BFLOAT16, true", "FLOAT16, true", "BFLOAT16, false"})
     void frozenWeightsKeepTheirStoredTypeAndGiveTheSameGradients(DType stored, boolean adapts) {
-        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+        assumeTrue(CheckpointSource.packsDense(DType.FLOAT32, Device.CPU), "no C kernels");
         save(stored);
         try (Decoder packed = Decoder.load(folder, DType.FLOAT32, Device.CPU);
                 Decoder wide = CheckpointSource.dequantising(() -> Decoder.load(folder, DType.FLOAT32, Device.CPU));
                 Scope scope = Scope.open()) {
-            assertThat(error(gradients(packed, adapts), gradients(wide, adapts))).isLessThan(1e-5);
+            assertThat(error(gradients(packed, adapts, 5), gradients(wide, adapts, 5))).isLessThan(1e-5);
             if (adapts) {
                 ModelFolder.save(packed, folder.resolve("merged"), ModelFolder.Format.of(stored));
                 assertThat((double) bytes(packed) / bytes(wide)).isBetween(0.5, 0.51);
@@ -221,13 +222,32 @@ class PackedModelTest {
         }
     }
 
-    private static Tensor gradients(Decoder model, boolean adapts) {
+    /** Another kernel takes more than 64 rows. */
+    @ParameterizedTest
+    @CsvSource({"BFLOAT16, true, 5", "BFLOAT16, true, 100", "FLOAT32, true, 100", "FLOAT16, false, 100"})
+    void inBfloat16GenerationCopiesNoFrozenWeightAndGradientsStayTheSame(DType stored, boolean adapts, int tokens) {
+        assumeTrue(CheckpointSource.packsDense(DType.BFLOAT16, Device.CPU), "libtorch multiplies this type");
+        save(stored);
+        try (Decoder packed = Decoder.load(folder, DType.BFLOAT16, Device.CPU);
+                Decoder plain = CheckpointSource.dequantising(() -> Decoder.load(folder, DType.BFLOAT16, Device.CPU));
+                Scope scope = Scope.open()) {
+            assertThat(bytes(packed)).isEqualTo(bytes(plain));
+            assertThat(error(packed.head().weight().value().here(), plain.head().weight().value())).isZero();
+            assertThat(error(gradients(packed, adapts, tokens), gradients(plain, adapts, tokens)))
+                    .isLessThan(5.0 / 256);
+            if (adapts) { assertThat(packed.modules().linears()).allMatch(linear -> linear.layoutBytes() == 0); }
+        }
+    }
+
+    private static Tensor gradients(Decoder model, boolean adapts, int tokens) {
         if (adapts) {
             Adapter.fresh(model, NewTokens.with(LoraSpec.allLinear(2, 4), model, IntStream.of(IDS)), "base", 1);
         }
         Tape tape = Tape.gradients();
-        TokenBatch rows = TokenBatch.of(new Packed(IDS, new int[]{0, IDS.length}, new float[]{0, 1, 1, 1, 1}),
-                model.vocabulary(), Device.CPU);
+        int[] ids = IntStream.range(0, tokens).map(i -> IDS[i % IDS.length]).toArray();
+        float[] weights = new float[tokens];
+        Arrays.fill(weights, 1, tokens, 1);
+        TokenBatch rows = TokenBatch.of(new Packed(ids, new int[]{0, tokens}, weights), model.vocabulary(), Device.CPU);
         Tensor logProbs = model.head().logProbs(tape, model.hidden(tape, rows), rows);
         tape.backward(logProbs, logProbs.copy());
         return Tensors.cat(

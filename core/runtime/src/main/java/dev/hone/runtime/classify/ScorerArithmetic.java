@@ -28,7 +28,7 @@ public record ScorerArithmetic(DTypeChoice choice, Device device, boolean mixed)
     /** @param usual the choice for other models */
     static ScorerArithmetic of(ComputeDType asked, DTypeChoice usual, Path folder, Device device) {
         boolean mixed = asked == ComputeDType.AUTO && usual.dtype() == ComputeDType.BF16
-                && CheckpointSource.keepsStoredType(DType.FLOAT32, device) && !TextClassifier.classes(folder).isEmpty()
+                && CheckpointSource.packsDense(DType.FLOAT32, device) && !TextClassifier.classes(folder).isEmpty()
                 && Families.isEncoder(HubConfig.read(AdapterFolder.weights(folder)));
         return new ScorerArithmetic(mixed
                 ? DTypeChoice.because(ComputeDType.FP32, "it is faster for a few texts; large batches multiply in bf16")

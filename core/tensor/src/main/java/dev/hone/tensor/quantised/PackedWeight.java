@@ -51,6 +51,12 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
         return !AMX && NativeKernels.matrices().filter(MatrixKernels::multipliesBfloat16).isPresent();
     }
 
+    /** Whether the native kernels take any number of rows of a type, because libtorch has no faster product. */
+    public static boolean takesAllRows(DType type) {
+        boolean keepsUp = isFastInBfloat16() || !AMX && !Machine.instructions().contains("avx512_bf16");
+        return NativeKernels.matrices().isPresent() && (type == DType.FLOAT32 || type == DType.BFLOAT16 && keepsUp);
+    }
+
     @Override public long bytes() {
         long bytes = 0;
         for (PackedMatrix part : parts) { bytes += part.bytes(); }
@@ -61,12 +67,9 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
     public boolean supports(Tensor x) {
         DType type = x.dtype();
         if (type != DType.FLOAT32 && type != DType.BFLOAT16) { return false; }
-        if (NativeKernels.matrices().isEmpty()) {
-            return x.size(0) <= (Machine.vectors() ? FEW_ROWS : TileReader.ROWS);
-        }
-        boolean libtorchIsFaster = AMX || Machine.instructions().contains("avx512_bf16")
-                && !NativeKernels.matrices().orElseThrow().multipliesBfloat16();
-        return type == DType.FLOAT32 || !libtorchIsFaster || x.size(0) <= FEW_ROWS;
+        return takesAllRows(type)
+                || x.size(
+                        0) <= (NativeKernels.matrices().isPresent() || Machine.vectors() ? FEW_ROWS : TileReader.ROWS);
     }
 
     /** As {@link #supports}, for {@link #inputGradient}. */

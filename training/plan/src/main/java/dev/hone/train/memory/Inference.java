@@ -70,8 +70,8 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
 
     private double weights(ModelSize size, Hardware hardware) {
         ParameterCount count = newTokens == 0 ? size.count().scoring() : size.count();
-        double dense = CheckpointSource.keepsStoredType(hardware.computed(), hardware.device())
-                ? size.storedBytes()
+        double dense = CheckpointSource.packsDense(hardware.computed(), hardware.device())
+                ? Math.min(size.storedBytes(), hardware.computed().bytes())
                 : hardware.computed().bytes();
         Quantisation codes = format.of(model.model(), hardware.device());
         return (count.parameters() - count.projected()) * dense + count.projected() * count

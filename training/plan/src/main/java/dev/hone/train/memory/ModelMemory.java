@@ -165,12 +165,14 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
 
     Device device() { return run.hardware().device(); }
 
-    private boolean keepsStoredType() {
-        return isFrozen() && CheckpointSource.keepsStoredType(run.hardware().computed(), device());
+    private boolean isPacked() {
+        return isFrozen() && CheckpointSource.packsDense(run.hardware().computed(), device());
     }
 
     private int denseBytes() {
-        return keepsStoredType() ? storedBytes : isFixedTeacher() ? run.teacherBytes() : bytes();
+        return isPacked() && run.hardware().computed() == DType.FLOAT32
+                ? storedBytes
+                : isFixedTeacher() ? run.teacherBytes() : bytes();
     }
 
     /**
@@ -180,7 +182,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
      */
     double layoutBytes(double share) {
         DType dtype = run.hardware().computed();
-        if (device().isCpu() ? keepsStoredType() && share == 1 : dtype != DType.BFLOAT16) { return 0; }
+        if (device().isCpu() ? isPacked() && share == 1 : dtype != DType.BFLOAT16) { return 0; }
         long codes = share < 1 || !isFrozen() ? 0 : isQuantised() ? count.projected() : count.codes().count();
         long dense = (long) (share * count.projected()) - codes + (long) count.vocabulary() * count.load().hidden();
         return Linear.layoutBytes(codes, true, dtype, device()) + Linear.layoutBytes(dense, false, dtype, device());
