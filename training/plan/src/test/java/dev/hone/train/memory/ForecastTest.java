@@ -19,6 +19,7 @@ import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -259,10 +260,11 @@ class ForecastTest {
     }
 
     @Test
-    void stepsOnTheCpuReadACopyOfTheMatrices() {
+    void stepsOnTheCpuReadACopyOfTheMatricesThatAreNotPacked() {
         double head = 2.0 * census().vocabulary() * census().load().hidden();
         assertThat(copied()).isEqualTo(census().projected() * 2.0 + head);
-        assertThat(copied("--train_mode", "qlora")).isEqualTo(head);
+        assertThat(copied("--train_mode", "qlora"))
+                .isEqualTo(CheckpointSource.packsDense(DType.BFLOAT16, Device.CPU) ? 0 : head);
         assertThat(copied("--dtype", "fp32")).isEqualTo(2 * copied());
         assertThat(copied("--device", "h100")).isZero();
     }
