@@ -67,9 +67,8 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
     public boolean supports(Tensor x) {
         DType type = x.dtype();
         if (type != DType.FLOAT32 && type != DType.BFLOAT16) { return false; }
-        return takesAllRows(type)
-                || x.size(
-                        0) <= (NativeKernels.matrices().isPresent() || Machine.vectors() ? FEW_ROWS : TileReader.ROWS);
+        int most = NativeKernels.matrices().isPresent() || Machine.vectors() ? FEW_ROWS : TileReader.ROWS;
+        return takesAllRows(type) || x.size(0) <= most;
     }
 
     /** As {@link #supports}, for {@link #inputGradient}. */

@@ -170,9 +170,8 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
     }
 
     private int denseBytes() {
-        return isPacked() && run.hardware().computed() == DType.FLOAT32
-                ? storedBytes
-                : isFixedTeacher() ? run.teacherBytes() : bytes();
+        if (isPacked() && run.hardware().computed() == DType.FLOAT32) { return storedBytes; }
+        return isFixedTeacher() ? run.teacherBytes() : bytes();
     }
 
     /**
