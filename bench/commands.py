@@ -53,6 +53,8 @@ def method(name: str, rows: str, sizes: tuple[int, int], settings: Row, model: s
 
 
 GREEDY = f"--temperature 0 --max_new_tokens {NEW_TOKENS} --min_new_tokens {NEW_TOKENS}"
+# Whether a reward model from so few pairs passes the gate depends on the seed.
+OPEN_GATE = "--gate.gate_accuracy 0.001 --gate.fail_if_exploitable false --gate.fail_if_length_suffices false"
 FILES = "--data {data} --out {out}"
 COMMANDS = {
     "quickstart": Command("quickstart --out {out}", operations=6 * TOY_WEIGHTS),
@@ -63,7 +65,7 @@ COMMANDS = {
     "train, a language model": Command(f"train --model {MODEL} {FILES}", "answers", (24, 120), "", 4 * WEIGHTS),
     # With all its steps, RL would take longer than the rest of the table.
     "rlhf with two steps of RL": Command(
-        f"rlhf --model {MODEL} --preferences {{data}} --out {{out}} --grpo.max_steps 2",
+        f"rlhf --model {MODEL} --preferences {{data}} --out {{out}} --grpo.max_steps 2 {OPEN_GATE}",
         "pairs",
         (100, 400),
         operations=4 * WEIGHTS,
